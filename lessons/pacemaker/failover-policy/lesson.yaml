@@ -147,6 +147,15 @@ tasks:
       - managed: { agent: "ocf:heartbeat:IPaddr2", with: { ip: "{{vip}}" }, is: false }
       - managed: &disk-left-alone { agent: "ocf:linbit:drbd", with: { drbd_resource: r0 }, is: false }
       - use: apache-stopped
+      - command:
+          description: The monitor has noticed that Apache is not running (allow 10 seconds)
+          on: node1
+          run: |
+            status=$(crm_mon --one-shot --inactive --output-as=xml) || exit
+            healthy="//resource[@resource_agent='ocf:heartbeat:apache' and @active='true' and @failed='false']"
+            id=$(xmllint --xpath "string($healthy/@id)" - <<< "$status") || exit
+            [ -z "$id" ] || { echo "crm_mon still shows $id as started."; exit 1; }
+            echo "crm_mon does not show Apache as started."
       - address: { ip: "{{vip}}", on: one-node }
       - mount: { target: /srv/data, source: /dev/drbd0, on: one-node }
       - command:

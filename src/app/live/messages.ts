@@ -275,6 +275,8 @@ export const messages = {
   },
   taskCurrent: 'current',
   taskDebrief: 'Task done',
+  nextBelow: (title: string): string => `Continue below with "${title}".`,
+  taskPrefix: (number: number): string => `Task ${number}: `,
   liveChecks: 'Checks (updated live)',
   passedCount: (passedChecks: number, totalChecks: number): string =>
     `${passedChecks} of ${totalChecks} passed`,

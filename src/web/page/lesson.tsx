@@ -134,6 +134,10 @@ function Tasks({ lesson, lab, isBusy }: Pick<LessonProps, 'lesson' | 'lab'> & { 
   const { tasks, drills, status, dueDrill } = lesson;
   const nextDrill = drills.find(({ id }) => id === dueDrill);
   const current = nextDrill ?? tasks.find(({ done }) => !done);
+  const getNextTitle = (index: number): string | undefined => {
+    const drill = drills.find(({ follows }) => (follows ?? tasks.at(-1)?.id) === tasks[index]?.id);
+    return drill ? messages.drillRunning(drill.title) : tasks[index + 1]?.title;
+  };
   return (
     <ol class="tasks">
       {tasks.map((task, index) => (
@@ -143,6 +147,7 @@ function Tasks({ lesson, lab, isBusy }: Pick<LessonProps, 'lesson' | 'lab'> & { 
           task={task}
           lab={lab}
           number={index + 1}
+          next={getNextTitle(index)}
           isCurrent={task === current && status === 'started'}
           isBusy={isBusy}
         >

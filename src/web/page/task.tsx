@@ -23,6 +23,8 @@ interface TaskProps {
   readonly number: number | null;
   readonly isCurrent: boolean;
   readonly isBusy: boolean;
+  /** The title of the task or drill that comes next. */
+  readonly next?: string | undefined;
   /** The drills that follow the task. */
   readonly children?: ComponentChildren;
 }
@@ -31,14 +33,16 @@ interface TaskProps {
  * Renders a lesson task as a collapsible list item. The item expands when the learner reaches the
  * task. The item stays expanded after the task is done, so that the learner can read its debrief.
  */
-export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy, children }: TaskProps) {
+export function TaskItem(props: TaskProps) {
+  const { lesson, task, lab, number, isCurrent, next, children } = props;
   const [isOpen, setOpen] = useState(isCurrent);
   const wasCurrent = useRef(false);
   useEffect(() => {
     if (isCurrent) setOpen(true);
     wasCurrent.current ||= isCurrent;
   }, [isCurrent]);
-  const debriefRef = useReveal<HTMLElement>(task.done && wasCurrent.current ? task.id : null);
+  const isJustDone = task.done && wasCurrent.current;
+  const debriefRef = useReveal<HTMLElement>(isJustDone ? task.id : null);
   const sign = task.done ? 'good' : isCurrent ? 'started' : 'open';
   const statusLabel = task.solvedBy
     ? messages.taskSolved(task.solvedBy)
@@ -66,21 +70,15 @@ export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy, childre
         {isOpen && task.hasPendingCommands && canBeEntered(lesson.status) && (
           <PendingCommands lesson={lesson.id} task={task.id} />
         )}
-        {task.debrief !== '' && (
+        {(isJustDone || task.debrief !== '') && (
           <section class="task-debrief" ref={debriefRef}>
             <h3>{messages.taskDebrief}</h3>
             <Prose markdown={task.debrief} />
+            {isJustDone && next !== undefined && <p>{messages.nextBelow(next)}</p>}
           </section>
         )}
       </details>
-      {isCurrent && (
-        <CurrentTask
-          lesson={lesson}
-          task={task}
-          isBusy={isBusy}
-          checks={getLiveChecks(lab, lesson, task)}
-        />
-      )}
+      {isCurrent && <CurrentTask {...props} checks={getLiveChecks(lab, lesson, task)} />}
       {children}
     </li>
   );
@@ -93,11 +91,11 @@ export function TaskItem({ lesson, task, lab, number, isCurrent, isBusy, childre
 const getLiveChecks = ({ position }: LabView, lesson: LessonView, task: TaskView) =>
   position?.lesson === lesson.title && position.task?.title === task.title ? position.checks : null;
 
-interface CurrentTaskProps extends Pick<TaskProps, 'lesson' | 'task' | 'isBusy'> {
+interface CurrentTaskProps extends Pick<TaskProps, 'lesson' | 'task' | 'number' | 'isBusy'> {
   readonly checks: readonly FormattedVerdict[] | null;
 }
 
-function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
+function CurrentTask({ lesson, task, number, checks, isBusy }: CurrentTaskProps) {
   const request = { lesson: lesson.id, task: task.id };
   const check = useAction('check');
   const hint = useAction('hint');
@@ -162,7 +160,7 @@ function CurrentTask({ lesson, task, checks, isBusy }: CurrentTaskProps) {
           {messages.hint(task.hintsLeft)}
         </button>
         <SolutionButton onShow={() => solution.run(request)} />
-        {checks !== null && <CheckSummary checks={checks} />}
+        {checks !== null && <CheckSummary checks={checks} number={number} />}
       </div>
     </>
   );
@@ -182,14 +180,21 @@ const LiveChecks = ({ checks }: Pick<CurrentTaskProps, 'checks'>) => (
   </>
 );
 
-/** Summarises a task's check results. Shows one status icon per check, and how many checks pass. */
-function CheckSummary({ checks }: { checks: readonly FormattedVerdict[] }) {
+/** Summarises a task's check results. It names the task, whose text may be out of view. */
+function CheckSummary({
+  checks,
+  number,
+}: {
+  checks: readonly FormattedVerdict[];
+  number: number | null;
+}) {
   const passedCount = checks.filter(({ status }) => status === 'passed').length;
   return (
     <span class="check-summary">
       {checks.map(({ expectation, status }) => (
         <StatusIcon key={expectation} name={VERDICT_ICONS[status]} />
       ))}
+      {number !== null && messages.taskPrefix(number)}
       {messages.passedCount(passedCount, checks.length)}
     </span>
   );

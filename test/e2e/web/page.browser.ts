@@ -130,7 +130,7 @@ it('completes a task automatically when its checks pass, and opens the next one'
   (await openCourseState('test')).update(() => progressAt('virtual-ip', 'stickiness'));
   await open();
   const third = page.locator('.tasks > li').nth(2);
-  await third.getByText('0 of 1 passed').waitFor();
+  await third.getByText('Task 3: 0 of 1 passed').waitFor();
   // The next task would pass in this state too, and replace the announcement.
   await page.route('**/api/actions/check', (route) =>
     route.request().postDataJSON().task === 'stickiness'
@@ -143,6 +143,8 @@ it('completes a task automatically when its checks pass, and opens the next one'
   expect(await page.getByRole('status').textContent()).toBe(
     'Task done: Set a default resource stickiness',
   );
+  await third.getByRole('heading', { name: 'Task done' }).waitFor();
+  await third.getByText(/^Continue below with ".*out of standby/).waitFor();
   await screenshot('ticked');
 });
 

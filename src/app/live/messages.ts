@@ -70,6 +70,7 @@ export const messages = {
   membership: 'membership',
   noMembership: 'no membership',
   inSync: 'in sync',
+  connected: 'connected',
   notConnected: 'not connected',
   cableUnplugged: 'cable unplugged',
   more: (count: number): string => `+${count}`,

@@ -438,8 +438,8 @@ function layOutDiskChips(
       ...(hasLink ? [] : [getDrbdConnectionCell(drbdNode)]),
       getDrbdDiskCell(drbdNode),
     ].find(({ sign }) => sign !== 'good');
-    const cell =
-      problem === undefined ? role : { sign: problem.sign, text: `${role.text}, ${problem.text}` };
+    // The problem comes first, because a narrow chip cuts off the end of its text.
+    const cell = problem ? { ...problem, text: `${problem.text}, ${role.text}` } : role;
     return {
       ...getRowBox(card, y),
       key: `disk ${name} ${drbdNode.node}`,
@@ -506,7 +506,9 @@ function layOutLinks(
     const isUp = broken === undefined && nodes.length === 2;
     const link = { key: `disk ${name}`, from, to, y: geometry.getDiskY(index), isUp };
     if (target?.syncPercent == null) {
-      const label = isUp ? messages.inSync : (broken?.text ?? messages.notConnected);
+      const isInSync = nodes.every(({ disk }) => disk === 'UpToDate');
+      const upLabel = isInSync ? messages.inSync : messages.connected;
+      const label = isUp ? upLabel : (broken?.text ?? messages.notConnected);
       return { ...link, label, resync: null };
     }
     const { node, syncPercent } = target;

@@ -77,6 +77,26 @@ it('shows the progress and direction of a DRBD resync', () => {
   expect(link).toMatchObject({ label: '9%', isUp: true, resync: { isForward: true } });
 });
 
+it.each([
+  ['UpToDate', 'in sync', 'Secondary'],
+  ['Inconsistent', 'connected', 'Inconsistent, Secondary'],
+  ['Diskless', 'connected', 'Diskless, Secondary'],
+])('labels the link to a connected peer whose disk is %s as "%s"', (disk, label, text) => {
+  const lab = scene('copying');
+  const drbd = lab.drbd.map((resource) => ({
+    ...resource,
+    nodes: resource.nodes.map((node) => ({
+      ...node,
+      connection: 'Connected',
+      syncPercent: null,
+      disk: node.node === 'node2' ? disk : 'UpToDate',
+    })),
+  }));
+  const { links, chips } = layOutDiagram({ ...lab, drbd }, 1256);
+  expect(links.find(({ key }) => key === 'disk r0')?.label).toBe(label);
+  expect(chips.find(({ key }) => key === 'disk r0 node2')?.cell.text).toBe(text);
+});
+
 it('summarises resources that do not fit, but shows every unhealthy one', () => {
   const lab = scene('two hundred');
   const { chips } = layOutDiagram(lab, 1256);

@@ -171,7 +171,7 @@ async function jumpTo(lesson: Lesson) {
   await $`${halab} reset ${lesson.id} --forget-later`;
   log(`${lesson.id}: the lab is at the start of the lesson`);
   await type(guide);
-  await expectText('Welcome back', 60);
+  await expectText(`Lesson ${course.lessons.indexOf(lesson) + 1} of `, 60);
 }
 
 /** Runs the lessons. Uses the menu between consecutive lessons, and `halab reset` to skip ahead. */

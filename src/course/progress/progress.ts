@@ -31,6 +31,11 @@ const getOwnProperty = <Value>(
 export const getLessonProgress = (progress: Progress, lesson: string): LessonProgress =>
   getOwnProperty(progress.lessons, lesson) ?? emptyLesson;
 
+/** Returns true if a lesson is started and has a finished task. A reset alone also starts it. */
+export const isLessonUnderWay = (course: Course, progress: Progress, lesson: string): boolean =>
+  getLessonStatus(course, progress, lesson) === 'started' &&
+  Object.keys(getLessonProgress(progress, lesson).tasks).length > 0;
+
 const updateLesson = (
   progress: Progress,
   lesson: string,

@@ -262,7 +262,7 @@ describe('the guide in a terminal', () => {
     expect(user.screen()).toMatch(/Layers +Pull the plug +4\.6 s/);
   });
 
-  it('resumes where the learner left off', { tags: 'slow' }, async () => {
+  it('resumes with the introduction until a task is done', { tags: 'slow' }, async () => {
     markLabUp();
     const first = startGuide({ states: ['hosts-right'] });
     await first.answer('What next?', 'c');
@@ -275,12 +275,10 @@ describe('the guide in a terminal', () => {
     expect(await first.exit).toBe(0);
 
     const second = startGuide({ states: ['hosts-right'] });
-    await second.waitForText(
-      'Welcome back. You are in lesson 2 of 2, "Nobody has the address": task 1 of 1.',
-    );
+    await second.waitForText('Lesson 2 of 2: Nobody has the address');
     await second.waitForText('Task 1 of 1: See that');
     await second.waitForPrompt('What next?');
-    expect(second.screen()).not.toContain('Names for the machines');
+    expect(second.screen()).not.toMatch(/Names for the machines|Welcome back/);
   });
 
   it("lists a lesson's prerequisites that are no longer met", { tags: 'slow' }, async () => {

@@ -4,8 +4,8 @@ import { getActiveTask } from '../../../app/live/lab-view.ts';
 import type { Course, Lesson } from '../../../course/model/lesson.ts';
 import {
   getCurrentLesson,
-  getLessonStatus,
   getLessonsNeedingMoreMemory,
+  isLessonUnderWay,
 } from '../../../course/progress/progress.ts';
 import { ExitCode, usageError } from '../../../util/errors.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
@@ -77,7 +77,7 @@ async function runLessons(guide: GuideContext, isFirstIntroductionRead: boolean)
   const { actions } = guide;
   const course = actions.course();
   const first = getCurrentLesson(course, actions.readProgress());
-  if (first !== null && getLessonStatus(course, actions.readProgress(), first.id) === 'started')
+  if (first !== null && isLessonUnderWay(course, actions.readProgress(), first.id))
     printWelcomeBack(actions, course, first);
   let destination: Destination = first ?? 'finished';
   let isIntroductionRead = isFirstIntroductionRead;

@@ -11,6 +11,7 @@ import {
   getFlavour,
   getLessonStatus,
   getPendingDrills,
+  isLessonUnderWay,
   postponeDueDrill,
 } from '../../../course/progress/progress.ts';
 import { getText, listReachedTexts, usesTool } from '../../../course/progress/reached-texts.ts';
@@ -74,8 +75,8 @@ export async function runLesson(
   const { actions, course, lesson } = context;
   const initialStatus = getLessonStatus(course, actions.readProgress(), lesson.id);
   const isInChallenge = actions.readProgress().challenge?.lesson === lesson.id;
-  if (initialStatus !== 'started' && !isInChallenge && !isIntroductionRead)
-    await showIntroduction(context);
+  const isUnderWay = isLessonUnderWay(course, actions.readProgress(), lesson.id);
+  if (!isUnderWay && !isInChallenge && !isIntroductionRead) await showIntroduction(context);
   await tryMenuAction(context, () => offerReturnToWork(context));
   const entered = await enterLesson(context);
   if (entered !== 'entered') return entered;

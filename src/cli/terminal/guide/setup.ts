@@ -2,7 +2,7 @@ import type { CourseChoice, LabActions } from '../../../app/actions/lab-actions.
 import {
   getCurrentLesson,
   getFlavour,
-  getLessonStatus,
+  isLessonUnderWay,
 } from '../../../course/progress/progress.ts';
 import { type DoctorResult, isBlocking } from '../../../lab/host/doctor-result.ts';
 import type { Topology } from '../../../lab/state/topology.ts';
@@ -259,13 +259,13 @@ async function startMachines(
 
 /**
  * Returns the introduction of the next lesson, for display in a pager while the VMs start. Returns
- * null if the learner has already started that lesson or no lesson is left.
+ * null if the learner has finished a task of that lesson or no lesson is left.
  */
 function getNextLessonContent(actions: LabActions, onLastPage: () => void): PagerContent | null {
   const course = actions.course();
   const progress = actions.readProgress();
   const lesson = getCurrentLesson(course, progress);
-  if (lesson === null || getLessonStatus(course, progress, lesson.id) === 'started') return null;
+  if (lesson === null || isLessonUnderWay(course, progress, lesson.id)) return null;
   return {
     render: (style) => renderLesson(course, lesson, actions.labName, getFlavour(progress), style),
     doneMessage: 'The machines are up.',

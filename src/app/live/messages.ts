@@ -374,6 +374,8 @@ export const messages = {
     title: 'Practise on a broken cluster',
     intro:
       'halab breaks a working cluster and gives you the ticket of a user. Find the cause and repair it. Incidents run on VMs of their own, so your course stays as it is.',
+    askInstructor: 'In a class, your instructor starts incidents.',
+    openDesk: `To choose it, run \`${halabCommand('incident', 'desk')}\` in another terminal on the host.`,
     ticket: 'Ticket',
     tickets: 'Tickets and exams',
     severalCauses:

@@ -75,6 +75,7 @@ export function App({
         <IncidentPane {...pageData} {...paneProps} offersList={!isInClassroom} />
       ) : (
         <LessonPane
+          isInClassroom={isInClassroom}
           {...pageData}
           {...paneProps}
           onShow={(id) => dispatch({ kind: 'select-lesson', lesson: id })}

@@ -29,6 +29,7 @@ interface LessonProps {
   readonly action: ActionView | null;
   /** The server's current time in milliseconds. */
   readonly nowMs: number;
+  readonly isInClassroom: boolean;
   readonly onShow: (lesson: string) => void;
 }
 
@@ -36,7 +37,8 @@ interface LessonProps {
  * Renders the lesson pane. The pane shows a toolbar, the progress of any running action, and either
  * one lesson or the list of lessons.
  */
-export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: LessonProps) {
+export function LessonPane(props: LessonProps) {
+  const { course, lesson, lab, action, nowMs, onShow } = props;
   const [isListOpen, setListOpen] = useState(false);
   const pane = useRef<HTMLElement>(null);
   const { id, title, minutes, status, tasks } = lesson;
@@ -111,7 +113,7 @@ export function LessonPane({ course, lesson, lab, action, nowMs, onShow }: Lesso
             </>
           )}
           {status === 'done' && (
-            <LessonSummary course={course} lesson={lesson} onShow={show}>
+            <LessonSummary {...props} onShow={show}>
               {lesson.challenge !== null && (
                 <Challenge
                   lesson={lesson}
@@ -193,12 +195,11 @@ function CurrentLessonLink({ course, shown, onShow }: NavigationProps & { shown:
   );
 }
 
-function LessonSummary({
-  course,
-  lesson,
-  onShow,
-  children,
-}: NavigationProps & { lesson: LessonView; children: ComponentChildren }) {
+function LessonSummary(props: LessonProps & { children: ComponentChildren }) {
+  const { course, lesson, isInClassroom, onShow, children } = props;
+  // The summary's own command starts the incident in a terminal, so the page replaces it.
+  const advice = isInClassroom ? messages.incidents.askInstructor : messages.incidents.openDesk;
+  const summary = lesson.summary.replace(/^> .* incident start .*/m, advice);
   const next = course.lessons.find(({ id }) => id === course.current);
   return (
     <section class="lesson-summary">
@@ -209,7 +210,7 @@ function LessonSummary({
           <Prose markdown={lesson.takeaways.map((takeaway) => `- ${takeaway}`).join('\n')} />
         </>
       )}
-      {lesson.summary !== '' && <Prose markdown={lesson.summary} />}
+      {summary !== '' && <Prose markdown={summary} />}
       {lesson.manPages.length > 0 && <p class="muted">{messages.manPages(lesson.manPages)}</p>}
       {lesson.partEnd !== '' && <Prose markdown={lesson.partEnd} />}
       {children}

@@ -238,6 +238,7 @@ export const messages = {
   currentLesson: (title: string): string => `Your current lesson: ${title}`,
   goToCurrentLesson: 'Go to it',
   startLesson: 'Start this lesson',
+  setupStep: (step: string): string => `Starting this lesson will run a setup step: "${step}".`,
   startAnyway: 'Start anyway',
   startingLesson: 'Checking the machines …',
   lessonLocked: 'This lesson unlocks when you finish the earlier ones. You can read it now.',

@@ -16,7 +16,7 @@ export function BeginLesson({ lesson, isBusy }: { lesson: LessonView; isBusy: bo
   const ref = useReveal(error ?? (response?.started === false ? response : null));
   return (
     <div class="begin" ref={ref}>
-      {lesson.start !== null && <p class="note">{lesson.start}</p>}
+      {lesson.start !== null && <p class="note">{messages.setupStep(lesson.start)}</p>}
       <div class="buttons task-toolbar">
         <button
           type="button"

@@ -57,8 +57,8 @@ tasks:
     exercise: true
     checks:
       - use: apache-running
-      - command: &moved
-          description: Apache is running on one node and has a fail count on the other
+      - command:
+          description: The monitor has noticed the crash (allow 10 seconds), and Apache has moved to the other node
           on: one-node
           run: "{{run check-apache-moved.sh}} 1"
       - use: page-served
@@ -269,7 +269,10 @@ drills:
     timeout: 240
     then:
       - use: apache-running
-      - command: *moved
+      - command:
+          description: Apache is running on one node and has a fail count on the other
+          on: one-node
+          run: "{{run check-apache-moved.sh}} 1"
       - use: data-mounted
     after:
       - use: apache-running

@@ -55,10 +55,12 @@ const message = defineMessages({
     machine,
     output,
     exitCode,
-  }: Strings<'machine' | 'output'> & { exitCode: number }) =>
-    endSentence(
-      `On ${machine}: ${formatOutput(output)}${exitCode === 0 ? '' : ` (exit code ${exitCode})`}`,
-    ),
+  }: Strings<'machine' | 'output'> & { exitCode: number }) => {
+    // A script that explains its failure in a sentence exits with 1, which adds nothing.
+    const isExplained = exitCode === 0 || (exitCode === 1 && output.endsWith('.'));
+    const code = isExplained ? '' : ` (exit code ${exitCode})`;
+    return endSentence(`On ${machine}: ${formatOutput(output)}${code}`);
+  },
   'command.no-match': ({ results }: { results: Message[] }, { format }) =>
     results.map(format).join(' '),
   'command.timed-out': ({ machine }: Strings<'machine'>) =>

@@ -21,11 +21,11 @@ tasks:
     timeout: 60
     checks:
       - command:
-          description: cups.service uses a configuration, spool and job cache on the replicated disk
+          description: cups.service uses a configuration, spool and job cache on the replicated disk, /dev/drbd0
           on: one-node
           run: "{{run check-cups-paths.sh}}"
       - command:
-          description: cups.service points to the replicated disk on both nodes
+          description: On both nodes, the cupsd command line in cups.service names files in /srv/data
           on: nodes
           run: |
             systemctl show --property ExecStart --value cups.service | grep -o '/usr/sbin/cupsd -[^;]*'

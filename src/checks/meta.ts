@@ -1,4 +1,5 @@
 import type { Cib, CibResource } from '../cluster/pacemaker-state.ts';
+import { formatList } from '../util/format-list.ts';
 import { getAncestors } from './cluster-view.ts';
 import { defineMessages, type Strings } from './messages.ts';
 import { isSameSetting } from './settings.ts';
@@ -19,6 +20,12 @@ const message = defineMessages({
   }: Strings<'id' | 'name' | 'actual' | 'wanted'>) =>
     `${resourceId} has the meta attribute ${name}=${actualValue}, but the value should be ${expectedValue}.`,
 });
+
+/** Formats required meta attributes as the end of an expectation, or returns "" without any. */
+export function formatMetaAttributes(attributes: Readonly<Record<string, string>> = {}): string {
+  const settings = Object.entries(attributes).map(([name, value]) => `${name}=${value}`);
+  return settings.length === 0 ? '' : `, and has ${formatList(settings)}`;
+}
 
 /**
  * Returns the value of a meta attribute that applies to a resource. The function looks first at the

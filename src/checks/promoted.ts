@@ -17,7 +17,7 @@ import {
 import { checkLocationIsCertain, checkManagedAndHealthy, checkStarted } from './health.ts';
 import { type CheckContext, getNodeNames } from './machines.ts';
 import { defineMessages, type Strings, withRelated } from './messages.ts';
-import { checkMetaAttributes } from './meta.ts';
+import { checkMetaAttributes, formatMetaAttributes } from './meta.ts';
 import { formatSelector, requireResource, selectorSchema } from './selector.ts';
 import { settingSchema } from './settings.ts';
 import { type CheckResult, failed, isCheckResult, misconfigured, passed } from './verdict.ts';
@@ -31,7 +31,7 @@ type OnNodes = { id: string; nodes: string[] };
 
 const message = defineMessages({
   'promoted.expected': (spec: z.infer<typeof schema>) =>
-    `${formatSelector(spec, 'A')} is promoted on one node and unpromoted on the others${spec.monitor ? ', with a monitor for each role' : ''}`,
+    `${formatSelector(spec, 'A')} is promoted on one node and unpromoted on the others${spec.monitor ? ', with a monitor for each role' : ''}${formatMetaAttributes(spec.meta)}`,
   'promoted.ok': ({
     id: resourceId,
     promoted,

@@ -20,7 +20,7 @@ import {
   getReachableNodes,
 } from './machines.ts';
 import { defineMessages, type Message, type Strings, withRelated } from './messages.ts';
-import { checkMetaAttributes } from './meta.ts';
+import { checkMetaAttributes, formatMetaAttributes } from './meta.ts';
 import { checkMonitor } from './monitor.ts';
 import {
   findParameterMismatches,
@@ -50,7 +50,7 @@ function formatExpectation(spec: Spec): string {
   const maxInterval = spec['monitor-at-most'];
   const frequency = maxInterval === undefined ? '' : ` at least every ${maxInterval} s`;
   const monitored = needsMonitor(spec) ? ` and monitored${frequency}` : '';
-  return `${formatSelector(spec, 'A')} is started ${placement}, managed by the cluster${monitored}`;
+  return `${formatSelector(spec, 'A')} is started ${placement}, managed by the cluster${monitored}${formatMetaAttributes(spec.meta)}`;
 }
 
 const message = defineMessages({

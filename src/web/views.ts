@@ -103,7 +103,7 @@ function buildDrillView(lesson: Lesson, drill: Drill, progress: Progress): Drill
     follows: follows ?? null,
     question: question ? { ...question, answer: last ? question.answer : '' } : null,
     passedAt: last?.passedAt ?? null,
-    outageSeconds: last?.outageSeconds ?? null,
+    outageSeconds: drill.outage?.maxSeconds === null ? null : (last?.outageSeconds ?? null),
     timeline: buildTimelineView({ title, outage: last?.timeline ?? null }),
   };
 }

@@ -76,9 +76,14 @@ export function drawOutage(title: string, outage: MeasuredOutage, width = 860): 
   for (const segment of phases) drawPhase(plot, segment, bar);
   for (const interval of intervals) drawSamples(plot, interval, samples);
   drawOutageBounds(plot, outage, top, bottom);
-  const height = drawLegend(plot, phases, outage.client, bottom + 2 * LINE_HEIGHT_PX + 6);
+  // An outage that has not ended has no phases that could be unknown.
+  const named = outage.parts === null && !hasRecovered(outage) ? [] : phases;
+  const height = drawLegend(plot, named, outage.client, bottom + 2 * LINE_HEIGHT_PX + 6);
   return canvas.render(title, width, height);
 }
+
+const hasRecovered = ({ intervals, longestSeconds }: MeasuredOutage): boolean =>
+  intervals.some(({ answered, until }) => answered && until > longestSeconds);
 
 function drawPhase({ canvas, toX }: Plot, { phase, from, seconds }: PhaseSegment, y: number): void {
   const [x, widthPx] = [toX(from), toX(from + seconds) - toX(from)];
@@ -124,13 +129,14 @@ function drawSamples({ canvas, toX }: Plot, interval: SampleInterval, y: number)
  */
 function drawOutageBounds(plot: Plot, outage: MeasuredOutage, top: number, bottom: number): void {
   const { canvas, width, toX } = plot;
-  const { longestSeconds: seconds, intervals } = outage;
+  const seconds = outage.longestSeconds;
   if (seconds === 0) {
     canvas.addText(labels.noOutage, MARGIN_PX, top + LINE_HEIGHT_PX + 19);
     return;
   }
-  const hasRecovered = intervals.some(({ answered, until }) => answered && until > seconds);
-  const endLabel = hasRecovered ? labels.firstResponse(seconds) : messages.outage(seconds, false);
+  const endLabel = hasRecovered(outage)
+    ? labels.firstResponse(seconds)
+    : messages.outage(seconds, false);
   const [begin, end] = [toX(0), toX(seconds)];
   for (const x of [begin, end]) canvas.addRect('moment', [x - 0.5, top + 17, 1, bottom - top - 17]);
   // Each label starts or ends at its line. They move apart if the outage is too short for both.

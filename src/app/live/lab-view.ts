@@ -153,7 +153,6 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
   const { lab, course, poll, client, activity } = input;
   const { machines, state: labState, variables } = lab;
   const state = markPoweredOff(poll?.state ?? { observedAt: 0, machines: {} }, input);
-  const { lastDrill } = activity;
   return {
     lab: labState.name,
     at: now.toISOString(),
@@ -180,12 +179,9 @@ export function buildLabView(input: LabViewInput, now: Date): LabView {
     position: course && !runsIncidents(labState) ? buildCoursePosition(course, input) : null,
     drill:
       labState.activeFaults.flatMap(({ drill, since }) =>
-        drill === null ? [] : [{ title: findDrillTitle(drill, since, input), since }],
+        drill === null ? [] : [{ title: findDrill(drill, since, input)?.title ?? drill, since }],
       )[0] ?? null,
-    lastDrill: lastDrill && {
-      ...lastDrill,
-      title: findDrillTitle(lastDrill.drill, lastDrill.at, input),
-    },
+    lastDrill: activity.lastDrill && buildLastDrill(activity.lastDrill, input),
     faults: labState.activeFaults
       .filter(({ drill }) => drill === null)
       .map(({ kind, machine, parameters, since }) => ({
@@ -238,17 +234,21 @@ function buildMachineView(machine: Machine, state: ClusterState, input: LabViewI
   };
 }
 
+/** Omits a result from before the latest lesson, and an outage that lasts as long as its fault. */
+function buildLastDrill(last: DrillSummary, input: LabViewInput): LabView['lastDrill'] {
+  const lessons = Object.values(input.progress.lessons);
+  if (lessons.some(({ enteredAt }) => (enteredAt ?? '') > last.at)) return null;
+  const drill = findDrill(last.drill, last.at, input);
+  const outageSeconds = drill?.outage?.maxSeconds === null ? null : last.outageSeconds;
+  return { ...last, title: drill?.title ?? last.drill, outageSeconds };
+}
+
 /**
- * Looks up a drill's title by its ID. Returns the ID if no lesson has such a drill. Several lessons
- * can use the same drill ID, such as "power-cut". The title then comes from the lesson that the
- * learner had opened most recently when the drill ran.
+ * Looks up a drill by its ID. Several lessons can use the same ID, such as "power-cut". The drill
+ * then comes from the lesson that the learner had opened most recently when the drill ran.
  * @param ranAt The time when the drill ran, in ISO 8601 format.
  */
-function findDrillTitle(
-  drillId: string,
-  ranAt: string,
-  { course, progress }: Pick<LabViewInput, 'course' | 'progress'>,
-): string {
+function findDrill(drillId: string, ranAt: string, { course, progress }: LabViewInput) {
   const getEntryTime = ({ id }: Lesson): string => {
     const since = progress.lessons[id]?.enteredAt ?? '';
     return since <= ranAt ? since : '';
@@ -256,7 +256,7 @@ function findDrillTitle(
   const [last] = (course?.lessons ?? [])
     .filter(({ drills }) => drills.some(({ id }) => id === drillId))
     .toSorted((a, b) => getEntryTime(b).localeCompare(getEntryTime(a)));
-  return last?.drills.find(({ id }) => id === drillId)?.title ?? drillId;
+  return last?.drills.find(({ id }) => id === drillId);
 }
 
 /**

@@ -91,6 +91,29 @@ it("takes a drill's title from the lesson that was entered last before the drill
   expect(view.drill?.title).toBe('Cut the power to the NFS server');
 });
 
+describe('the last drill in the lab view', () => {
+  const getLastDrill = (drill: string, enteredSecondsAgo: number) => {
+    const entered = new Date(ago(enteredSecondsAgo));
+    const result = { outageSeconds: 42, breakdown: null, status: 'passed', failure: null } as const;
+    return buildTestView(
+      { observedAt: 0, machines: {} },
+      {
+        activity: { steps: {}, lastDrill: { ...result, drill, at: ago(60) } },
+        progress: markLessonEntered(createEmptyProgress(), 'failover-policy', entered),
+      },
+    ).lastDrill;
+  };
+
+  it('disappears when the learner starts another lesson', () => {
+    expect(getLastDrill('by-itself', 600)).toMatchObject({ outageSeconds: 42 });
+    expect(getLastDrill('by-itself', 10)).toBeNull();
+  });
+
+  it('has no outage duration if the service is expected to stay down', () => {
+    expect(getLastDrill('by-hand', 600)).toMatchObject({ status: 'passed', outageSeconds: null });
+  });
+});
+
 describe('ping samples', () => {
   const lost = (sequence: number) => ({ sequence, result: 'lost' as const });
   const answered = (sequence: number) => ({ sequence, result: 'answered' as const });

@@ -45,10 +45,10 @@ it('draws lost samples below the outage phases and answered samples outside them
   );
 });
 
-it('shows no first response if the client never got one', () => {
+it('shows no first response and no phases if the client never got one', () => {
   const { labels } = drawAndParse(recordedOutage('link-down'));
   expect(labels).toContain('Service still down after 4.9 s');
-  expect(labels.join()).not.toContain('first response');
+  expect(labels.join()).not.toMatch(/first response|phases unknown/);
 });
 
 it('draws only the samples if there was no outage', () => {

@@ -46,7 +46,10 @@ export const labWithFault = (
 export function progressAt(lessonId: string, taskId: string): Progress {
   const lesson = course.lessons.find(({ id }) => id === lessonId);
   if (lesson === undefined) throw new Error(`Unknown lesson: ${lessonId}`);
-  const started = resetLessonProgress(course, createEmptyProgress(), lesson, { forget: false, at });
+  const started = resetLessonProgress(course, createEmptyProgress(), lesson, {
+    forget: false,
+    at: new Date(ago(3600)),
+  });
   const task = lesson.tasks.findIndex(({ id }) => id === taskId);
   return lesson.tasks
     .slice(0, task)

@@ -16,7 +16,7 @@ terms:
   - term: fault
     definition: A failure that halab can cause and revert, such as a power cut or an unplugged cable.
   - term: drill
-    definition: A test in a lesson. halab causes a fault, measures the outage that a client sees, and reverts the fault.
+    definition: A test in a lesson. halab causes a fault, checks how the cluster responds, and reverts the fault.
   - term: cold start
     definition: A drill that shuts down all VMs and boots them, to prove that your work survives a restart.
   - term: challenge

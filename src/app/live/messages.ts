@@ -305,8 +305,7 @@ export const messages = {
   },
   runAsRoot: describeTargets,
   drills: 'Drills',
-  drillsIntro:
-    'A drill injects a fault, measures the outage that a client sees, and then reverts the fault.',
+  drillsIntro: 'A drill injects a fault, checks how the cluster responds, and reverts the fault.',
   drillsLocked: 'These drills unlock when all tasks are done.',
   postponeDrill: 'Run it later',
   drillPostponed: (title: string): string =>

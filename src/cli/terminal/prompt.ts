@@ -31,9 +31,11 @@ async function makeRoom(rows: number): Promise<void> {
  * @throws Interrupted on Ctrl-C or Ctrl-D.
  */
 export async function printPaged(text: string): Promise<void> {
-  for (const line of ['', ...text.split('\n')]) {
-    // One row is for this line, and one stays free for the prompt of the next pause.
-    await makeRoom(2);
+  const lines = ['', ...text.split('\n')];
+  for (const [index, line] of lines.entries()) {
+    // One row is for this line, and one stays free for the prompt of the next pause. A line between
+    // two empty ones, such as a heading, stays with the text that follows.
+    await makeRoom(lines[index - 1] === '' && lines[index + 1] === '' ? 4 : 2);
     process.stdout.write(`${line}\n`);
     unreadRows += 1;
   }

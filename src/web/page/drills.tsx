@@ -165,7 +165,7 @@ function Timeline({ svg, caption, tables, name }: TimelineView & { name: string 
     <figure class="timeline">
       <img src={imageUrl} alt="" onLoad={revoke} onError={revoke} />
       <figcaption>
-        {caption}{' '}
+        <div>{caption}</div>
         <button
           type="button"
           class="link-button"

@@ -161,25 +161,18 @@ function Timeline({ svg, caption, tables, name }: TimelineView & { name: string 
   // SVG comes from a seat, so its URL must end as soon as the image has been read.
   const revoke = (): void => URL.revokeObjectURL(imageUrl);
   useEffect(() => revoke, [imageUrl]);
+  const save = async (format: string): Promise<void> =>
+    download(format === 'svg' ? toSvgDataUrl(svg) : await renderPng(svg), `${name}.${format}`);
   return (
     <figure class="timeline">
       <img src={imageUrl} alt="" onLoad={revoke} onError={revoke} />
       <figcaption>
         <div>{caption}</div>
-        <button
-          type="button"
-          class="link-button"
-          onClick={() => download(toSvgDataUrl(svg), `${name}.svg`)}
-        >
-          {messages.timeline.saveAs('SVG')}
-        </button>
-        <button
-          type="button"
-          class="link-button"
-          onClick={async () => download(await renderPng(svg), `${name}.png`)}
-        >
-          {messages.timeline.saveAs('PNG')}
-        </button>
+        {['svg', 'png'].map((format) => (
+          <button key={format} type="button" class="link-button" onClick={() => save(format)}>
+            {messages.timeline.saveAs(format.toUpperCase())}
+          </button>
+        ))}
         {tables.length > 0 && <Explanation tables={tables} />}
       </figcaption>
     </figure>

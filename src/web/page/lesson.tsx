@@ -61,6 +61,7 @@ export function LessonPane(props: LessonProps) {
   const number = course.lessons.findIndex((entry) => entry.id === id) + 1;
   const work = course.lessons[number - 1]?.work;
   const isOpen = canBeEntered(status);
+  const isBusy = action !== null;
   const isInChallenge = status === 'done' && course.current === id;
   const areAllOff = lab.machines.every(isDown);
   const show = (other: string): void => {
@@ -75,8 +76,8 @@ export function LessonPane(props: LessonProps) {
         </button>
         <span>{messages.lessonNumber(number, course.lessons.length)}</span>
         {course.hasFlavours && <FlavourButtons chosen={lesson.flavour} />}
-        {isOpen && <ResetButton lesson={lesson} isBusy={action !== null} />}
-        {!areAllOff && <ShutDownButton isBusy={action !== null} />}
+        {isOpen && <ResetButton lesson={lesson} isBusy={isBusy} />}
+        {!areAllOff && <ShutDownButton isBusy={isBusy} />}
         <progress
           max={tasks.length}
           value={doneCount}
@@ -84,7 +85,7 @@ export function LessonPane(props: LessonProps) {
         />
       </header>
       {action !== null && <ActionProgress action={action} nowMs={nowMs} />}
-      <PowerNote lab={lab} isBusy={action !== null} />
+      <PowerNote lab={lab} isBusy={isBusy} />
       {isListOpen ? (
         <LessonList course={course} shown={id} onShow={show} />
       ) : (
@@ -95,15 +96,15 @@ export function LessonPane(props: LessonProps) {
             {work && `. ${work}`}
           </p>
           <CurrentLessonLink course={course} shown={id} onShow={show} />
-          {status === 'open' && <BeginLesson lesson={lesson} isBusy={action !== null} />}
+          {status === 'open' && <BeginLesson lesson={lesson} isBusy={isBusy} />}
           <Prose markdown={lesson.intro} />
           {status === 'locked' && <p class="note">{messages.lessonLocked}</p>}
           {isOpen && <WalkThroughSetting isOn={course.isWalkThrough} />}
           <h2 class="visually-hidden">{messages.tasks}</h2>
-          <Tasks lesson={lesson} lab={lab} isBusy={action !== null || isInChallenge} />
+          <Tasks lesson={lesson} lab={lab} isBusy={isBusy || isInChallenge} />
           <Drills
             lesson={lesson}
-            isBusy={action !== null || isInChallenge}
+            isBusy={isBusy || isInChallenge}
             isUnlocked={isOpen && doneCount === tasks.length}
           />
           {hasColdStart && lab.failedColdStartLogs !== null && (
@@ -115,12 +116,7 @@ export function LessonPane(props: LessonProps) {
           {status === 'done' && (
             <LessonSummary {...props} onShow={show}>
               {lesson.challenge !== null && (
-                <Challenge
-                  lesson={lesson}
-                  challenge={lesson.challenge}
-                  lab={lab}
-                  isBusy={action !== null}
-                />
+                <Challenge lesson={lesson} challenge={lesson.challenge} lab={lab} isBusy={isBusy} />
               )}
             </LessonSummary>
           )}
@@ -134,8 +130,7 @@ export function LessonPane(props: LessonProps) {
 function Tasks({ lesson, lab, isBusy }: Pick<LessonProps, 'lesson' | 'lab'> & { isBusy: boolean }) {
   const postpone = useAction('postpone-drill');
   const { tasks, drills, status, dueDrill } = lesson;
-  const nextDrill = drills.find(({ id }) => id === dueDrill);
-  const current = nextDrill ?? tasks.find(({ done }) => !done);
+  const current = drills.find(({ id }) => id === dueDrill) ?? tasks.find(({ done }) => !done);
   const getNextTitle = (index: number): string | undefined => {
     const drill = drills.find(({ follows }) => (follows ?? tasks.at(-1)?.id) === tasks[index]?.id);
     return drill ? messages.drillRunning(drill.title) : tasks[index + 1]?.title;

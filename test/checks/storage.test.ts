@@ -785,6 +785,16 @@ describe('command', () => {
       '(exit code 1)',
     ],
     [
+      'omits exit code 1 after a sentence',
+      withOutputs({
+        node1: { output: 'No page.', exitCode: 1 },
+        node2: { output: 'Killed.', exitCode: 137 },
+      }),
+      'one-node',
+      'failed',
+      'On node1: "No page." On node2: "Killed." (exit code 137).',
+    ],
+    [
       'passes nowhere when no machine matches',
       withOutputs({ node1: failing, node2: failing, storage: failing }),
       'nowhere',

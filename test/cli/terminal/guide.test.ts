@@ -281,6 +281,22 @@ describe('the guide in a terminal', () => {
     expect(second.screen()).not.toMatch(/Names for the machines|Welcome back/);
   });
 
+  it('resumes without the introduction after a task is done', { tags: 'slow' }, async () => {
+    markLabUp();
+    const course = fileURLToPath(new URL('layered-course', import.meta.url));
+    const first = startGuide({ states: ['hosts-right'], course });
+    await first.answer('Which tool', '2');
+    await first.answer('What next?', 'c');
+    await first.waitForText('The surprising result.');
+    first.end();
+    await first.exit;
+
+    const second = startGuide({ states: ['hosts-right'], course });
+    await second.waitForText('Welcome back. You are in lesson 1 of');
+    await second.waitForPrompt('What next?');
+    expect(second.screen()).not.toContain('Lesson 1 of');
+  });
+
   it("lists a lesson's prerequisites that are no longer met", { tags: 'slow' }, async () => {
     markLabUp();
     const first = startGuide({ states: ['hosts-right'] });

@@ -12,6 +12,7 @@ import { createSession } from '../../../src/app/course/session.ts';
 import type { DrillResult } from '../../../src/app/drills/run.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import type { FormattedVerdict, VerdictStatus } from '../../../src/checks/verdict.ts';
+import type { Lesson } from '../../../src/course/model/lesson.ts';
 import {
   markDrillPassed,
   markLessonEntered,
@@ -146,6 +147,21 @@ it('completes a task automatically when its checks pass, and opens the next one'
   await third.getByRole('heading', { name: 'Task done' }).waitFor();
   await third.getByText(/^Continue below with ".*out of standby/).waitFor();
   await screenshot('ticked');
+});
+
+it('says how to start the incident that a summary suggests', async () => {
+  const { course, update } = await openCourseState('test');
+  const { id, tasks, drills } = course.lessons.find((lesson) => lesson.id === 'drbd') as Lesson;
+  update(() => progressAt(id, 'connect'));
+  await open();
+  const now = new Date();
+  for (const task of tasks) update((progress) => markTaskDone(progress, id, task.id, '', now));
+  for (const drill of drills)
+    update((progress) => markDrillPassed(progress, id, drill.id, null, now));
+  const summary = page.locator('.lesson-summary');
+  await summary.getByText('halab --lab incident desk').scrollIntoViewIfNeeded();
+  expect(await summary.textContent()).not.toContain('incident start');
+  await screenshot('incident-advice');
 });
 
 it('shows check results, hints and, after confirmation, the solution', async () => {

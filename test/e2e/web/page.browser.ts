@@ -149,6 +149,21 @@ it('completes a task automatically when its checks pass, and opens the next one'
   await screenshot('ticked');
 });
 
+it('confirms a task that has no debrief, and names the drill after the last task', async () => {
+  const { update } = await openCourseState('test');
+  update(() => progressAt('failover-policy', 'variables'));
+  await open();
+  const finish = async (number: number, task: string, next: RegExp): Promise<void> => {
+    const item = page.locator('.tasks > li').nth(number - 1);
+    await item.locator('.current-task').waitFor();
+    update((progress) => markTaskDone(progress, 'failover-policy', task, '', new Date()));
+    expect(await item.locator('.task-debrief').textContent()).toMatch(next);
+  };
+  await finish(1, 'variables', /^Task doneContinue below with "Kill Apache/);
+  update(() => progressAt('failover-policy', 'hands-on'));
+  await finish(7, 'hands-on', /Continue below with "Drill: Apache crashes while it is managed"/);
+});
+
 it('says how to start the incident that a summary suggests', async () => {
   const { course, update } = await openCourseState('test');
   const { id, tasks, drills } = course.lessons.find((lesson) => lesson.id === 'drbd') as Lesson;

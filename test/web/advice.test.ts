@@ -60,7 +60,9 @@ it('removes the command from every message in the source', () => {
 
 it("has no host command among the page's own messages", () => {
   const { watch: _, ...shown } = messages;
-  const source = JSON.stringify(shown, (_key, value) =>
+  // In a classroom, the page shows `askInstructor` in place of this message.
+  const { openDesk: __, ...incidents } = shown.incidents;
+  const source = JSON.stringify({ ...shown, incidents }, (_key, value) =>
     typeof value === 'function' ? String(value) : value,
   );
   expect(source).not.toContain('halabCommand');

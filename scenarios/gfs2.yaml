@@ -27,7 +27,7 @@ client:
   read: curl -fsS -m 20 http://{{vip}}/
   intervalSeconds: 0.5
 active: { address: "{{vip}}" }
-service: { process: dlm_controld }
+services: [{ process: dlm_controld }]
 healthy: timeout 20 ls /srv/shared/records.txt
 # The monitors run once a minute.
 holdSeconds: 70

@@ -3,7 +3,7 @@ title: HAProxy on a keepalived pair
 from: { course: load-balancing, lessons: [haproxy] }
 client: { http: "http://{{vip}}/" }
 active: { address: "{{vip}}" }
-service: { unit: haproxy }
+services: [{ unit: haproxy }]
 holdSeconds: 15
 # A request to a back end that has just died waits for "timeout server", which is 30 s.
 expect: { maxOutageSeconds: 35 }

@@ -25,7 +25,7 @@ client:
   read: curl -fsS -m 20 http://{{vip}}/records.txt
   intervalSeconds: 0.4
 active: { address: "{{vip}}" }
-service: { unit: apache2 }
+services: [{ unit: apache2 }]
 expect: { maxOutageSeconds: 75 }
 limits:
   - trials: [isolate-active, isolate-standby, pause-active]

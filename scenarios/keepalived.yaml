@@ -13,5 +13,5 @@ setup:
   - { on: nodes, run: systemctl enable --now apache2 keepalived }
 client: { http: "http://{{vip}}/" }
 active: { address: "{{vip}}" }
-service: { unit: apache2 }
+services: [{ unit: apache2 }]
 expect: { maxOutageSeconds: 20 }

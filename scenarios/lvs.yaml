@@ -6,7 +6,7 @@ setup:
   - { on: client, run: "systemctl stop download@{{vip2}}" }
 client: { http: "http://{{vip2}}/" }
 active: { address: "{{vip2}}" }
-service: { unit: keepalived }
+services: [{ unit: keepalived }]
 holdSeconds: 15
 expect: { maxOutageSeconds: 30 }
 limits:

@@ -28,14 +28,15 @@ active:
   command: >-
     cd /var/lib/postgresql/data && [ ! -e standby.signal ] && [ -S /run/postgresql/.s.PGSQL.5432 ] &&
     [[ $(< postmaster.pid) == *ready* ]]
-service: { process: postgres }
+services: [{ process: postgres }]
 # Patroni promotes only a standby that etcd lists as synchronous.
 healthy: |
   curl -fsS -m 10 http://localhost:8008/patroni |
-    grep -qE '"sync_state": "quorum".*"sync_state": "quorum"|"replication_state": "streaming"'
-  curl -fsS -m 10 http://localhost:8008/cluster | grep -q 'quorum_standby.*quorum_standby'
+    grep -E '"sync_state": "quorum".*"sync_state": "quorum"|"replication_state": "streaming"'
+  curl -fsS -m 10 http://localhost:8008/cluster | grep 'quorum_standby.*quorum_standby'
 holdSeconds: 40
-expect: { maxOutageSeconds: 90, maxRecoverySeconds: 300 }
+# A former primary cannot commit without its standbys.
+expect: { maxOutageSeconds: 90, maxRecoverySeconds: 300, maxOverlapSeconds: 3 }
 trials:
   - id: freeze-with-watchdog
     title: The service is frozen, and Patroni has a watchdog

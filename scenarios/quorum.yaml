@@ -10,7 +10,7 @@ client:
   read: curl -fsS -m 20 http://{{vip}}/records/all.txt
   intervalSeconds: 0.4
 active: { address: "{{vip}}" }
-service: { process: apache2 }
+services: [{ process: apache2 }]
 healthy: "corosync-quorumtool | grep 'Total votes: *3'"
 expect: { maxOutageSeconds: 120, maxRecoverySeconds: 300 }
 trials:

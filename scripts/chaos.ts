@@ -116,13 +116,30 @@ const coreFilesScript =
 
 const baseCheckpoint = 'chaos-base';
 const nodes = ['node1', 'node2'];
-const kinds = faultNames.filter((kind) => !['stop-service', 'detach-disk'].includes(kind));
+/** These faults need a parameter or DRBD, or defeat the fencing that the chaos test relies on. */
+const omittedKinds = [
+  'stop-service',
+  'block-port',
+  'detach-disk',
+  'fail-disk',
+  'fail-bmc',
+  'shoot-out',
+];
+const kinds = faultNames.filter((kind) => !omittedKinds.includes(kind));
 
 /**
  * Faults that partition the cluster, so that either node may be fenced. After any other fault, only
  * the affected node may be fenced.
  */
-const partitioningFaults = ['unplug', 'block', 'block-in', 'block-out', 'loss', 'delay'];
+const partitioningFaults = [
+  'unplug',
+  'block',
+  'block-in',
+  'block-out',
+  'partition',
+  'loss',
+  'delay',
+];
 
 interface Step {
   readonly title: string;

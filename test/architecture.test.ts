@@ -156,6 +156,7 @@ describe('portability to macOS', () => {
     'util/linux-processes.ts',
     // These have a fallback for other platforms.
     'util/command-line.ts',
+    'util/host-speed.ts',
     'util/process.ts',
   ];
   /** Code that refers to files on the VMs, which always run Linux. */

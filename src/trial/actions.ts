@@ -5,7 +5,7 @@ import { forEachMachine } from '../util/for-each-machine.ts';
 import { formatList } from '../util/format-list.ts';
 import { scaleTimeout } from '../util/timeouts.ts';
 import { resolveTarget, type TrialContext } from './context.ts';
-import type { StepOutcome } from './evidence.ts';
+import type { StepOutcome, TrialEvent } from './evidence.ts';
 import { injectFault } from './faults/inject.ts';
 import { addFault, endFaults, hasFault, listFaults } from './faults/plain.ts';
 import { message, toProblem } from './messages.ts';
@@ -18,13 +18,14 @@ import type { FaultStep, RestartStep, RevertStep, RunStep } from './steps.ts';
 /** A drill normally reverts an expiring fault much earlier. Its client runs for as long. */
 export const MAX_DRILL_SECONDS = 900;
 
-function logEvent(
-  { events, reportProgress }: TrialContext,
-  type: 'fault' | 'revert',
-  text: string,
-) {
-  events.push({ at: Date.now() / 1000, type, text });
-  reportProgress(text);
+function logEvent({ events, reportProgress }: TrialContext, event: Omit<TrialEvent, 'at'>): void {
+  events.push({ at: Date.now() / 1000, ...event });
+  reportProgress(event.text);
+}
+
+function logFault(context: TrialContext, kind: string, machines: string[], action = kind): void {
+  const text = `${action} on ${formatList(machines)}`;
+  logEvent(context, { type: 'fault', text, fault: { kind, machines } });
 }
 
 const reportNotBooted = (nodes: readonly string[]): StepOutcome =>
@@ -39,11 +40,15 @@ export async function applyFault(context: TrialContext, step: FaultStep): Promis
     await injectFault(unabortable, kind, step.on, options);
     return {};
   }
-  const machines = resolveTarget(context, step.on);
+  const isCut = (name: string): boolean =>
+    listFaults(cluster).some((fault) => fault.machine === name && fault.kind === 'power-off');
+  const machines = resolveTarget(context, step.on).filter(
+    (name) => kind !== 'power-off' || !isCut(name),
+  );
+  if (machines.length === 0) return {};
   // Any fault can end in fencing, which may hit any node.
   if (!step.skipsFlush) await flushRootFileSystems(cluster.engine);
-  const action = [kind, ...Object.values(parameters)].join(' ');
-  logEvent(context, 'fault', `${action} on ${formatList(machines)}`);
+  logFault(context, kind, machines, [kind, ...Object.values(parameters)].join(' '));
   await forEachMachine(machines, (machine) =>
     addFault(cluster, kind, machine, parameters, (fault) => context.unrepairedFaults.push(fault)),
   );
@@ -65,7 +70,7 @@ export async function revertFaults(
     throw new HalabError(`The step "revert: ${on}" found no fault on ${formatList(targets)}.`, {
       reason: 'After a failover, the failed node has the role "standby".',
     });
-  logEvent(context, 'revert', `end of the fault on ${formatList(machines)}`);
+  logEvent(context, { type: 'revert', text: `end of the fault on ${formatList(machines)}` });
   for (const { kind, machine, since } of listFaults(cluster)) {
     if (kind !== 'hang' || !machines.includes(machine)) continue;
     const pause = { from: Date.parse(since) / 1000, until: Date.now() / 1000 };
@@ -101,7 +106,7 @@ export async function powerOnMachines({ cluster, signal }: TrialContext): Promis
 /** A script that runs to its end and fails is a failure of the cluster, not of the lab. */
 export async function runCommand(context: TrialContext, step: RunStep): Promise<StepOutcome> {
   const machines = step.on.flatMap((target) => resolveTarget(context, target));
-  if (step.event) logEvent(context, 'fault', `${step.event} on ${formatList(machines)}`);
+  if (step.event) logFault(context, step.event, machines);
   const results = await forEachMachine(machines, async (node) => {
     try {
       await runScript(context.cluster, node, step.script, step.description);

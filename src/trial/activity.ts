@@ -8,6 +8,8 @@ import { sleepUnlessAborted } from '../util/wait.ts';
 export interface ActiveTest {
   readonly address?: string | undefined;
   readonly command?: string | undefined;
+  /** How many nodes are active in a healthy cluster. The default is 1. */
+  readonly count?: number | undefined;
 }
 
 /** A period in which a node kept reporting that it was active. */
@@ -18,10 +20,14 @@ export interface ActivePeriod extends Period {
 /** Follows which nodes are active. Times are in seconds since the epoch. */
 export interface ActivityWatcher {
   readonly nodes: readonly string[];
+  /** See `ActiveTest.count`. */
+  readonly count: number;
   /** The periods so far, in the order in which they began. */
   readonly periods: readonly ActivePeriod[];
   /** Lists the nodes that have recently reported the given state. */
   listNodes(state: 'active' | 'standby'): string[];
+  /** When each node began to report after its latest boot. A node that is down has no entry. */
+  readonly upSince: ReadonlyMap<string, number>;
   /** The nodes that have been running for a long time without a report. */
   readonly stalledNodes: ReadonlySet<string>;
   /** Must be called before a paused node resumes. It was not active while it was paused. */
@@ -39,13 +45,14 @@ const MAX_SILENCE_SECONDS = 15;
 export function watchActivity(
   shell: Shell,
   nodes: readonly string[],
-  { address = '', command = '' }: ActiveTest,
+  { address = '', command = 'true', count = 1 }: ActiveTest,
 ): ActivityWatcher {
   const script = loadShellScript('trial/scripts/watch-active.sh', { address, command });
   const stopping = new AbortController();
   const periods: { node: string; from: number; until: number }[] = [];
   const reports = new Map<string, { at: number; state: string }>();
   const stalledNodes = new Set<string>();
+  const upSince = new Map<string, number>();
   const getState = (node: string): string | undefined => {
     const report = reports.get(node);
     return report && Date.now() / 1000 - report.at < MAX_SILENCE_SECONDS ? report.state : undefined;
@@ -53,8 +60,9 @@ export function watchActivity(
   const record = (node: string, isActive: boolean): void => {
     const at = Date.now() / 1000;
     if (reports.has(node) && getState(node) === undefined) stalledNodes.add(node);
+    if (!upSince.has(node)) upSince.set(node, at);
     const current =
-      reports.get(node)?.state === 'active' && periods.findLast((period) => period.node === node);
+      getState(node) === 'active' && periods.findLast((period) => period.node === node);
     if (isActive && current) current.until = at;
     else if (isActive) periods.push({ node, from: at, until: at });
     reports.set(node, { at, state: isActive ? 'active' : 'standby' });
@@ -67,12 +75,15 @@ export function watchActivity(
         signal,
       });
       reports.delete(node);
+      upSince.delete(node);
       await sleepUnlessAborted(1000, signal);
     }
   });
   return {
     nodes,
+    count,
     periods,
+    upSince,
     stalledNodes,
     skipPause: (node) => reports.delete(node),
     listNodes: (state) => nodes.filter((node) => getState(node) === state),
@@ -83,13 +94,16 @@ export function watchActivity(
   };
 }
 
-/** Returns null if exactly one node is active, or else a sentence about the problem. */
+/** Returns null if the right number of nodes is active, or else a sentence about the problem. */
 export function findActivityProblem(activity: ActivityWatcher): string | null {
   const active = activity.listNodes('active');
   const silent = activity.nodes.find(
     (node) => ![...active, ...activity.listNodes('standby')].includes(node),
   );
   if (silent !== undefined) return `${silent} does not report whether it is active.`;
-  if (active.length === 1) return null;
-  return active.length === 0 ? 'No node is active.' : `${formatList(active)} are active at once.`;
+  if (active.length === activity.count) return null;
+  if (active.length > activity.count) return `${formatList(active)} are active at once.`;
+  return active.length === 0
+    ? 'No node is active.'
+    : `Only ${active.length} of ${activity.count} nodes are active.`;
 }

@@ -34,6 +34,8 @@ export interface TrialContext extends TrialOptions {
   reportProgress: ReportProgress;
   /** The first observed state. It is undefined before that, and null after a restart. */
   firstState?: ClusterState | null;
+  /** The node that was active when the first step looked up its target. */
+  firstActiveNode?: string | undefined;
   /** When the last action began and ended, as values of `performance.now()`. */
   lastAction: { readonly startMs: number; readonly endMs: number };
 }
@@ -46,12 +48,16 @@ export function listTrialFaults({ cluster, trial, unrepairedFaults }: TrialConte
   );
 }
 
-/** Returns the node that is active. While no node is, it returns the one that was active last. */
+/**
+ * Returns the node that is active. Of several, it prefers the one that serves the client. While no
+ * node is active, it returns the one that was active last.
+ */
 function getLastActiveNode({ measurement, servingNodes }: TrialContext): string | undefined {
   if (!measurement?.activity) return servingNodes.at(-1);
-  const { periods, listNodes } = measurement.activity;
-  return (periods.findLast(({ node }) => listNodes('active').includes(node)) ?? periods.at(-1))
-    ?.node;
+  const { periods, listNodes, count } = measurement.activity;
+  const active = listNodes('active');
+  if (count > 1 && active.includes(measurement.getServer())) return measurement.getServer();
+  return (periods.findLast(({ node }) => active.includes(node)) ?? periods.at(-1))?.node;
 }
 
 /**
@@ -67,11 +73,13 @@ export function resolveTarget(
   const { isRevert = false } = options;
   const nodes = getNodeNames(context.cluster.lab.machines);
   const active = options.active ?? getLastActiveNode(context);
+  context.firstActiveNode ??= active;
   const standbys = nodes.filter((node) => node !== active);
   const preferred = standbys.filter((node) => hasFault(context.cluster, node) === isRevert);
   const candidates = preferred.length > 0 ? preferred : standbys;
   const roles: Record<string, string[]> = {
     active: nodes.filter((node) => node === active),
+    'first-active': nodes.filter((node) => node === context.firstActiveNode),
     standby: candidates.slice(0, 1),
     'last-standby': candidates.slice(-1),
     standbys,

@@ -1,7 +1,9 @@
 import type { CheckResult, Verdict } from '../checks/verdict.ts';
 import type { NodeLog } from '../cluster/outage/logs.ts';
 import type { ClusterState } from '../cluster/state.ts';
+import type { FenceEvent } from '../lab/engine/engine.ts';
 import type { ActivePeriod } from './activity.ts';
+import type { RecordComparison } from './client/records.ts';
 import type { ClientView } from './client/view.ts';
 import type { Explainer } from './explainer.ts';
 import type { TrialStep } from './steps.ts';
@@ -49,13 +51,16 @@ export interface TrialEvent {
   readonly at: number;
   readonly type: 'fault' | 'revert' | 'fence';
   readonly text: string;
+  /** For a fault, its kind or `RunStep.event`, and its machines. */
+  readonly fault?: { readonly kind: string; readonly machines: readonly string[] };
+  readonly fence?: FenceEvent;
 }
 
 /** What the trial's client has experienced until it was stopped. */
 export interface ClientEvidence {
   readonly view: ClientView;
-  /** Null if the client stores nothing, and "unknown" if its records could not be read. */
-  readonly lostWrites: number | 'unknown' | null;
+  /** Null unless the trial reads records back. A string says why they could not be read. */
+  readonly records: RecordComparison | string | null;
   readonly activity: readonly ActivePeriod[];
   /** The nodes whose state was unknown for a while, although they were running. */
   readonly stalledNodes: readonly string[];

@@ -222,9 +222,10 @@ async function findClusterProblem(
   if (needsAllMachines && unreachable) return `${unreachable.name} is unreachable.`;
   // A poll may not read Corosync's votes. A cluster without quorum serves no client anyway.
   const baseline = before && { ...getHealthBaseline(before), quorate: false };
+  const activeNodes = measurement?.activity?.listNodes('active') ?? [];
   const problem =
     (baseline && describeUnmetBaseline(baseline, state)) ??
-    (health && (await findHealthProblem(cluster, state, health.baseline, health.healthy)));
+    (health && (await findHealthProblem(cluster, state, health, activeNodes)));
   if (problem || view === undefined) return problem ?? null;
   if (view.servedSeconds < (servedSeconds ?? 0)) return describeUnserved(view);
   return measurement?.activity ? findActivityProblem(measurement.activity) : null;

@@ -24,6 +24,22 @@ export interface Baseline {
   readonly vrrpFaultCount: number;
 }
 
+/** A systemd unit or a process, which runs on the active node or on all nodes. */
+export interface Service {
+  readonly unit?: string | undefined;
+  readonly process?: string | undefined;
+  readonly on: 'active' | 'nodes';
+}
+
+/** What a cluster needs to count as healthy. */
+export interface HealthCondition {
+  /** Null for a cluster that has only just been set up. */
+  readonly baseline: Baseline | null;
+  /** A command that must succeed on every node. */
+  readonly healthy: string | undefined;
+  readonly services: readonly Service[];
+}
+
 /** Returns a sentence for each failed VRRP instance and track script in the lab. */
 async function listVrrpFaults(
   shell: Cluster['shell'],
@@ -80,15 +96,20 @@ export async function readBaseline({ lab, shell, observe }: Cluster): Promise<Ba
 /** The part of `findHealthProblem` that concerns the power, the services and `healthy`. */
 async function findMachineProblem(
   { lab, engine, shell }: Cluster,
-  baseline: Baseline | null,
-  healthy: string,
+  { baseline, healthy = '', services }: HealthCondition,
+  activeNodes: readonly string[],
 ): Promise<string | null> {
   const power = await engine.getStates();
   const problems = await Promise.all(
     lab.machines.map(async ({ name, role }) => {
       if (power[name] === 'off') return `${name} is powered off.`;
+      const own = services.filter(({ on }) =>
+        on === 'nodes' ? role === 'node' : activeNodes.includes(name),
+      );
+      const units = [...(baseline?.units[name] ?? []), ...own.flatMap(({ unit }) => unit ?? [])];
       const inputs = {
-        units: baseline?.units[name]?.join(' ') ?? '',
+        units: units.join(' '),
+        processes: own.flatMap(({ process }) => process ?? []).join('\n'),
         healthy: role === 'node' ? healthy : '',
       };
       const result = await shell.runAsRoot(
@@ -103,18 +124,15 @@ async function findMachineProblem(
   return problems.find(Boolean) ?? null;
 }
 
-/**
- * Returns a sentence about what the cluster still lacks, or null if it is healthy and idle.
- * @param baseline Null for a cluster that has only just been set up.
- * @param healthy A command that must succeed on every node.
- */
+/** Returns a sentence about what the cluster still lacks, or null if it is healthy and idle. */
 export async function findHealthProblem(
   cluster: Cluster,
   state: ClusterState,
-  baseline: Baseline | null,
-  healthy = '',
+  condition: HealthCondition,
+  activeNodes: readonly string[],
 ): Promise<string | null> {
-  const problem = await findMachineProblem(cluster, baseline, healthy);
+  const { baseline } = condition;
+  const problem = await findMachineProblem(cluster, condition, activeNodes);
   if (problem !== null) return problem;
   const vrrpFaults = await listVrrpFaults(cluster.shell, baseline?.units ?? {});
   if (vrrpFaults.length > (baseline?.vrrpFaultCount ?? 0)) return vrrpFaults.join(' ');

@@ -6,18 +6,24 @@ import { raceWithAbort, throwIfAborted } from '../util/interruption.ts';
 import { waitFor } from '../util/wait.ts';
 import { type ActivityWatcher, watchActivity } from './activity.ts';
 import { startClient } from './client/client.ts';
-import { storesRecords } from './client/spec.ts';
+import { compareRecords, type RecordComparison } from './client/records.ts';
+import { listReadServers, storesRecords } from './client/spec.ts';
 import { type ClientView, STABLE_SECONDS, summarizeLog } from './client/view.ts';
 import type { Cluster } from './cluster-handle.ts';
 import type { ClientEvidence } from './evidence.ts';
 import { createExplainer, type Explainer } from './explainer.ts';
 import type { StopClientStep, TrialClient } from './steps.ts';
 
+/** How long a server may take to answer a read, and to catch up with the others. */
+const CATCH_UP_MS = 30_000;
+
 /** The client of a trial, and the reports of the nodes. Its methods throw HalabError. */
 export interface Measurement {
   /** Null unless `TrialClient.active` is set. */
   readonly activity: ActivityWatcher | null;
   readonly explainer: Explainer;
+  /** The server that answered the last request, as of the last `read`. It is "" without servers. */
+  getServer(): string;
   /** Reads the client's log, and starts to read the logs that explain the ended outages. */
   read(): Promise<ClientView>;
   /** Gathers the evidence. Later calls return the same evidence. */
@@ -32,7 +38,7 @@ export interface Measurement {
  */
 export async function startMeasurement(
   { lab, shell }: Cluster,
-  { machine, spec, runtimeSeconds, active }: TrialClient,
+  { machine, spec, runtimeSeconds, active, readsRecords }: TrialClient,
   { emit, signal }: { readonly emit: Emit; readonly signal?: AbortSignal | undefined },
 ): Promise<Measurement> {
   const nodes = getNodeNames(lab.machines);
@@ -41,10 +47,12 @@ export async function startMeasurement(
   const activity = active === undefined ? null : watchActivity(shell, nodes, active);
   const explainer = createExplainer(shell, signal);
   let evidence: ClientEvidence | undefined;
+  let server = '';
   let stopping: Promise<unknown> | undefined;
 
   async function read(): Promise<ClientView> {
     const view = summarizeLog(await raceWithAbort(client.read, signal), spec);
+    server = view.samples.findLast(({ isOk }) => isOk)?.server ?? '';
     if (activity !== null && view.servedSeconds >= STABLE_SECONDS)
       explainer.startReading(
         [...activity.listNodes('active'), ...activity.listNodes('standby')],
@@ -53,21 +61,26 @@ export async function startMeasurement(
     return view;
   }
 
-  async function countLostWrites(isServed: boolean): Promise<ClientEvidence['lostWrites']> {
-    if (!storesRecords(spec)) return null;
-    let text = '';
-    const count = () =>
-      warnOnFailure(raceWithAbort(client.countLostRecords, signal), (reason) => {
-        text = reason;
-      });
-    const lost = await waitFor(count, {
-      timeoutMs: isServed ? 15_000 : 0,
+  async function readRecords(view: ClientView): Promise<ClientEvidence['records']> {
+    if (!readsRecords || !storesRecords(spec)) return null;
+    let result: RecordComparison | string = '';
+    const readCopies = async () => {
+      const copies = new Map<string, number[]>();
+      for (const name of listReadServers(spec))
+        copies.set(name, await raceWithAbort(() => client.readRecords(name), signal));
+      result = compareRecords(view.samples, copies);
+      return result.hasDiverged ? null : true;
+    };
+    const keepReason = (reason: string): void => {
+      result = reason;
+    };
+    await waitFor(() => warnOnFailure(readCopies(), keepReason), {
+      timeoutMs: view.servedSeconds > 0 ? CATCH_UP_MS : 0,
       intervalMs: 2000,
       signal,
     });
     throwIfAborted(signal);
-    if (lost === null) emit({ type: 'note', code: 'records-unreadable', text });
-    return lost ?? 'unknown';
+    return result;
   }
 
   async function readNodeLogs(since: number | null): Promise<NodeLog[]> {
@@ -79,11 +92,11 @@ export async function startMeasurement(
   async function gather(step: StopClientStep | undefined): Promise<ClientEvidence> {
     await explainer.waitForReads();
     const view = await read();
-    const lostWrites = await countLostWrites(view.servedSeconds > 0);
+    const records = await readRecords(view);
     await stop();
     return {
       view,
-      lostWrites,
+      records,
       activity: activity?.periods ?? [],
       stalledNodes: [...(activity?.stalledNodes ?? [])],
       nodeLogs: await readNodeLogs(step?.findOutageStart(view) ?? null),
@@ -100,6 +113,7 @@ export async function startMeasurement(
   return {
     activity,
     explainer,
+    getServer: () => server,
     read,
     async finish(step) {
       evidence ??= await gather(step);

@@ -1,5 +1,7 @@
+import { setMaxListeners } from 'node:events';
 import { evaluateCheck, isExpensiveCheck } from '../checks/index.ts';
 import { getReachableMachines } from '../checks/machines.ts';
+import { formatMessage } from '../checks/messages.ts';
 import { failed, isPassed, unknown, type Verdict } from '../checks/verdict.ts';
 import { readEarlyRejoin } from '../cluster/stacks/pacemaker/early-rejoin.ts';
 import type { ReachableMachine } from '../cluster/state.ts';
@@ -23,7 +25,7 @@ import { abortOn, type Cluster } from './cluster-handle.ts';
 import { listTrialFaults, type TrialContext, type TrialOptions } from './context.ts';
 import type { Evidence, StepEvidence, StepOutcome } from './evidence.ts';
 import { waitForExpectation } from './expectation.ts';
-import { findEndedFault, forgetFaults } from './faults/plain.ts';
+import { findEndedFault, findMissingEffect, forgetFaults } from './faults/plain.ts';
 import { revertDrillFaults } from './faults/revert.ts';
 import { getBanSeconds } from './health.ts';
 import { judgeNever } from './judge.ts';
@@ -31,7 +33,7 @@ import { startMeasurement } from './measurement.ts';
 import { message, toProblem } from './messages.ts';
 import { hasGoneDown, readBootId } from './power.ts';
 import { evaluateTask } from './settle.ts';
-import type { CheckStep, ClientWait, Stage, Trial, TrialStep } from './steps.ts';
+import type { CheckStep, ClientWait, NodeView, Stage, Trial, TrialStep } from './steps.ts';
 
 const POLL_INTERVAL_MS = 2000;
 /** A trial does not wait for a longer `failure-timeout`. */
@@ -70,9 +72,7 @@ export async function runTrial(
   let evidence: Pick<Evidence, 'client' | 'loadPerCore'>;
   try {
     const { loadPerCore } = await watchLoadPerCore(() => runSteps(run, trial.steps));
-    // The records can only be counted if the service has had a chance to return.
-    if (trial.endsFaults && listTrialFaults(run).length > 0)
-      await revertFaults(run, { type: 'revert' });
+    await cleanUpAfterFailure(run);
     const stop = steps.find((step) => step.type === 'stop-client');
     evidence = { loadPerCore, client: (await run.measurement?.finish(stop)) ?? null };
   } finally {
@@ -87,7 +87,7 @@ export async function runTrial(
   const fencings = cluster.engine
     .getFenceEvents()
     .slice(knownFenceEvents)
-    .map((event) => ({ at: Date.parse(event.at) / 1000, text: formatFenceEvent(event) }));
+    .map((fence) => ({ at: Date.parse(fence.at) / 1000, text: formatFenceEvent(fence), fence }));
   return {
     ...evidence,
     steps: run.steps,
@@ -100,6 +100,8 @@ export async function runTrial(
 
 async function createRun(cluster: Cluster, trial: Trial, options: TrialOptions): Promise<Run> {
   const { never = [], client } = trial;
+  // Each running script has up to three listeners, and Node.js warns about more than ten.
+  if (options.signal) setMaxListeners(100, options.signal);
   const abortable = abortOn(cluster, options.signal);
   const observe: Cluster['observe'] = async (wanted = {}) => {
     const checks = [...(wanted.checks ?? []), ...never];
@@ -143,6 +145,18 @@ async function runSteps(run: Run, steps: readonly TrialStep[]): Promise<boolean>
   return true;
 }
 
+/** The records can only be read if the service has had a chance to return. */
+async function cleanUpAfterFailure(run: Run): Promise<void> {
+  const last = run.steps.at(-1);
+  if (last === undefined || hasSucceeded(last)) return;
+  for (const step of run.trial.listCleanupSteps?.(last.step) ?? []) {
+    const { result } = await tryStep(run, step);
+    if (result === undefined || isPassed(result)) continue;
+    const text = `The cluster has not returned after the trial. ${formatMessage(result, run.cluster.lab.state.name)}`;
+    return run.emit({ type: 'note', code: 'trial-not-cleaned-up', text });
+  }
+}
+
 function runStage(run: Run, stage: Stage): Promise<boolean> {
   const outer = run.reportProgress;
   const failure = (isPass: boolean) => (isPass ? null : 'not passed');
@@ -161,15 +175,19 @@ async function recordStep(run: Run, step: Exclude<TrialStep, Stage>): Promise<bo
     await revertDrillFaults(run.unabortable, run.emit);
     return true;
   }
-  const outcome = await verifyStep(run, step).catch((error: unknown): StepOutcome => {
+  const outcome = await tryStep(run, step);
+  run.steps.push({ ...outcome, step, endedAt: Date.now() / 1000 });
+  return hasSucceeded(outcome);
+}
+
+/** Runs a step. Its result is unknown if halab cannot control a VM. */
+const tryStep = (run: Run, step: TrialStep): Promise<StepOutcome> =>
+  verifyStep(run, step).catch((error: unknown) => {
     throwIfAborted(run.signal);
     // Without its fault, a drill has no result to show.
     if (!(error instanceof HalabError) || (step.type === 'fault' && step.drill)) throw error;
     return { result: unknown(toProblem(`${error.message} ${error.reason ?? ''}`.trim())) };
   });
-  run.steps.push({ ...outcome, step, endedAt: Date.now() / 1000 });
-  return hasSucceeded(outcome);
-}
 
 /** Runs a step, and then verifies that the faults have held and that no other node went down. */
 async function verifyStep(run: Run, step: TrialStep): Promise<StepOutcome> {
@@ -225,18 +243,33 @@ async function waitForClient(run: Run, step: ClientWait): Promise<StepOutcome> {
   if (step.progressText) run.reportProgress(step.progressText);
   let hasReacted = false;
   let problem = null as string | null;
+  let missingEffect = null as string | null;
   await pollUntil(run, async () => {
     // A full poll takes CPU time from the node that is taking over, and lengthens the outage.
     const commandsOnly = never.every((check) => 'command' in check);
     if (never.length > 0 && listTrialFaults(run).length > 0)
       await cluster.observe({ brief: true, commandsOnly });
     const view = await measurement.read();
+    const nodes = viewNodes(run);
     problem = step.findProblem?.(view) ?? null;
+    missingEffect = step.findMissingEffect?.(view, nodes) ?? null;
     if (step.reaction?.isUnnoticed(view))
       hasReacted = step.reaction.isShown(await cluster.observe({ brief: true }));
-    return hasReacted || step.isOver(view, (performance.now() - lastAction.endMs) / 1000);
+    return hasReacted || step.isOver(view, (performance.now() - lastAction.endMs) / 1000, nodes);
   });
-  return problem === null ? { hasReacted } : { result: failed(toProblem(problem)) };
+  if (problem !== null) return { result: failed(toProblem(problem)) };
+  if (step.findMissingEffect)
+    missingEffect ??= await findMissingEffect(cluster, listTrialFaults(run));
+  return missingEffect === null ? { hasReacted } : { result: unknown(toProblem(missingEffect)) };
+}
+
+function viewNodes({ cluster, measurement, lastAction }: Run): NodeView {
+  const { periods = [], upSince = new Map(), listNodes } = measurement?.activity ?? {};
+  const actionAt = (Date.now() - (performance.now() - lastAction.startMs)) / 1000;
+  const fenceEvents = cluster.engine
+    .getFenceEvents()
+    .filter(({ at }) => Date.parse(at) / 1000 >= actionAt);
+  return { actionAt, periods, activeNodes: listNodes?.('active') ?? [], upSince, fenceEvents };
 }
 
 /** Two faults are independent only if Pacemaker has had the time to forget the first one. */

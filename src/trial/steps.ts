@@ -1,15 +1,16 @@
 import type { ActiveCriterion } from '../checks/active-node.ts';
 import type { CheckSpec } from '../checks/index.ts';
 import type { ClusterState } from '../cluster/state.ts';
+import type { FenceEvent } from '../lab/engine/engine.ts';
 import type { ActiveFault } from '../lab/state/lab.ts';
 import type { Step } from '../util/step.ts';
-import type { ActiveTest } from './activity.ts';
+import type { ActivePeriod, ActiveTest } from './activity.ts';
 import type { ClientSpec } from './client/spec.ts';
 import type { ClientView } from './client/view.ts';
 import type { DrillRecord } from './faults/inject.ts';
 import type { FaultParameters } from './faults/kind.ts';
 import type { FaultName } from './faults/kinds/index.ts';
-import type { Baseline } from './health.ts';
+import type { HealthCondition } from './health.ts';
 
 /** What a drill, a cold start, an incident, an exam or a scenario does to a cluster. */
 export interface Trial {
@@ -23,8 +24,8 @@ export interface Trial {
   readonly never?: readonly CheckSpec[] | undefined;
   /** The nodes that must neither reboot nor lose power. */
   readonly mustStayUp?: readonly string[];
-  /** Reverts the faults that a failed step has left active. */
-  readonly endsFaults?: boolean;
+  /** Returns the steps that make the records readable after a step has failed. They are not judged. */
+  listCleanupSteps?(failed: TrialStep): readonly TrialStep[];
   /** Reads the problems in the journals if the trial does not pass. */
   readonly readsJournals?: boolean;
 }
@@ -36,6 +37,8 @@ export interface TrialClient {
   readonly runtimeSeconds: number | 'infinity';
   /** Makes the nodes report continuously whether they are active. */
   readonly active?: ActiveTest;
+  /** Reads the client's records back at the end, if it stores any. */
+  readonly readsRecords?: boolean;
 }
 
 export type TrialStep =
@@ -55,7 +58,7 @@ export type TrialStep =
   /** Waits until Pacemaker has forgotten the failures that ban a resource from a node. */
   | { readonly type: 'wait-for-bans' };
 
-/** A machine's name, or a role: "active", "standby", "last-standby", "standbys" or "nodes". */
+/** A machine's name, or a role such as "active". `resolveTarget` lists the roles. */
 export type Target = string;
 
 /** Steps that the user sees as one line of progress. */
@@ -118,9 +121,8 @@ export interface Expectation {
   readonly needsAllMachines?: boolean;
   /** An earlier state, whose members and DRBD connections must be back. */
   readonly before?: ClusterState;
-  /** The arguments of `findHealthProblem`. */
-  readonly health?: { readonly baseline: Baseline | null; readonly healthy: string | undefined };
-  /** The trial's client must have been served for this long, by exactly one active node. */
+  readonly health?: HealthCondition;
+  /** The client must have been served for this long, and the right number of nodes be active. */
   readonly servedSeconds?: number;
   readonly service?: ServiceCondition;
   /** A pure function that says what a state lacks, or returns null. It gets the fencing history. */
@@ -152,12 +154,29 @@ export interface CheckStep {
   readonly checks: readonly CheckSpec[];
 }
 
+/** What the nodes have done so far. Times are in seconds since the epoch. */
+export interface NodeView {
+  /** When the last action began. */
+  readonly actionAt: number;
+  readonly periods: readonly ActivePeriod[];
+  readonly activeNodes: readonly string[];
+  /** See `ActivityWatcher.upSince`. */
+  readonly upSince: ReadonlyMap<string, number>;
+  /** The actions of the fence device since `actionAt`. */
+  readonly fenceEvents: readonly FenceEvent[];
+}
+
 /** Reads the log of the trial's client repeatedly. The functions must be pure. */
 export interface ClientWait {
   readonly type: 'wait-for-client';
   readonly progressText?: string;
   /** @param seconds The time since the last action, or since the start of the trial. */
-  isOver(view: ClientView, seconds: number): boolean;
+  isOver(view: ClientView, seconds: number, nodes: NodeView): boolean;
+  /**
+   * Returns why the last action has tested nothing, or null. The result of the trial is then
+   * unknown. With this function, each active fault must also have had an effect on its machine.
+   */
+  findMissingEffect?(view: ClientView, nodes: NodeView): string | null;
   /** Returns why the trial cannot go on after the wait, or null. */
   findProblem?(view: ClientView): string | null;
   /** Also ends the wait if the cluster has reacted to a fault that the client has not noticed. */

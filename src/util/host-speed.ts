@@ -1,6 +1,7 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { cpus, loadavg } from 'node:os';
 import { usageError } from './errors.ts';
+import { tryReadText } from './read-file.ts';
 
 /** What halab measures to tell how fast a host runs VMs at the moment. */
 export interface HostSpeed {
@@ -95,11 +96,25 @@ export const describeOverload = (loadPerCore: number): string | null =>
     ? null
     : `The host was overloaded, with a load average of ${loadPerCore.toFixed(1)} per core. This may have caused the result. Try again when the host is less busy.`;
 
-/** Runs `work`, and also returns the mean load per core, or the final load if that is higher. */
+/** Reads the CPU time that this container has used, and that its quota has withheld (cgroups(7)). */
+function readCpuStat(): [usedUsec: number, throttledUsec: number] {
+  const text = tryReadText('/sys/fs/cgroup/cpu.stat') ?? '';
+  const read = (key: string) => Number(new RegExp(`^${key}_usec (\\d+)`, 'm').exec(text)?.[1] ?? 0);
+  return [read('usage'), read('throttled')];
+}
+
+/**
+ * Runs `work`, and also returns the mean load per core, or the final load if that is higher. A CPU
+ * quota that grants half of the wanted time counts as a load of 2.
+ */
 export async function watchLoadPerCore<Value>(work: () => Promise<Value>) {
   const loads = [readLoadPerCore()];
+  const [usedBefore, throttledBefore] = readCpuStat();
   const timer = setInterval(() => loads.push(readLoadPerCore()), 5000);
   const value = await work().finally(() => clearInterval(timer));
   const mean = loads.reduce((sum, load) => sum + load) / loads.length;
-  return { value, loadPerCore: Math.max(mean, readLoadPerCore()) };
+  const [used, throttled] = readCpuStat();
+  const quotaLoad =
+    throttled > throttledBefore ? 1 + (throttled - throttledBefore) / (used - usedBefore) : 0;
+  return { value, loadPerCore: Math.max(mean, readLoadPerCore(), quotaLoad) };
 }

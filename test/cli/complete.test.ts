@@ -203,6 +203,7 @@ it('classifies every argument and option value as completed or free-form', async
     'seed',
     'shard',
     'timeline',
+    'path',
     'process',
     'repeat',
     'trial',

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HandleDeps } from '../../src/app/lab/handle.ts';
 import type { RawObservation } from '../../src/cluster/collect.ts';
-import type { Engine, PowerState } from '../../src/lab/engine/engine.ts';
+import type { Engine, FenceEvent, PowerState } from '../../src/lab/engine/engine.ts';
 import { createLabState, type Lab, type LabState, writeLab } from '../../src/lab/state/lab.ts';
 import type { Shell, ShellOptions, ShellResult } from '../../src/lab/state/machine.ts';
 import { HalabError } from '../../src/util/errors.ts';
@@ -44,6 +44,8 @@ export interface InMemoryLab {
   readonly checkpoints: Map<string, Record<string, VmSnapshot>>;
   /** The VMs that were paused and whose clocks have not been set since. */
   readonly staleClocks: Set<string>;
+  /** What the fence device has done. */
+  readonly fenceEvents: FenceEvent[];
   /** Whether the lab's daemon is running. */
   isPrepared: boolean;
   /**
@@ -89,6 +91,7 @@ export function createInMemoryLab(state: Partial<LabState> = {}): InMemoryLab {
     executedScripts: {},
     checkpoints: new Map(),
     staleClocks: new Set(),
+    fenceEvents: [],
     isPrepared: true,
     fixture: () => null,
     respond: () => success,
@@ -186,7 +189,9 @@ function createFakeEngine(memory: InMemoryLab, names: readonly string[]): Engine
     start: (machine) => changePower(`start ${machine}`, machine, 'running'),
     powerOff: (machine) => changePower(`power off ${machine}`, machine, 'off'),
     pause: (machine) => changePower(`pause ${machine}`, machine, 'paused'),
-    getFenceEvents: () => [],
+    getFenceEvents: () => [...memory.fenceEvents],
+    failDisk: (machine, disk) => performCall(memory, `fail disk ${disk} of ${machine}`, () => {}),
+    countDiskErrors: async () => 0,
     setLink: (machine, isIn) =>
       performCall(memory, `plug ${machine} ${isIn ? 'in' : 'out'}`, () => {}),
     saveCheckpoint: (name) =>

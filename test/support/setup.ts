@@ -1,4 +1,5 @@
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import fs, { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { afterAll, inject } from 'vitest';
 import { trackSignalListeners } from './signal-listeners.ts';
@@ -34,6 +35,15 @@ const defaultEnv = {
 Object.assign(process.env, defaultEnv);
 // Nor must the verdicts of trials.
 await import(new URL('../../scripts/laptop-speed/idle-load.mjs', import.meta.url).href);
+// The CPU quota of a container also counts as load.
+const { openSync } = fs;
+fs.openSync = (path, ...others) =>
+  openSync(path === '/sys/fs/cgroup/cpu.stat' ? '/dev/null' : path, ...others);
+syncBuiltinESMExports();
+afterAll(() => {
+  fs.openSync = openSync;
+  syncBuiltinESMExports();
+});
 
 const macEnvironment = inject('macEnvironment');
 if (macEnvironment !== null) {

@@ -49,8 +49,25 @@ it('does not require a service that only happened to run before the fault', () =
 it.runIf(process.platform === 'linux').each([
   ['true\ntrue', /^$/],
   ['echo lagging; false\ntrue', /"healthy" fails on .* lagging/],
+  ['false | cat', /"healthy" fails on /],
 ])('requires every line of the command %j to succeed', (healthy, output) => {
-  const script = loadShellScript('trial/scripts/check-health.sh', { units: '', healthy });
+  const script = loadShellScript('trial/scripts/check-health.sh', {
+    units: '',
+    processes: '',
+    healthy,
+  });
   const input = `systemctl() { :; }\n${script}`;
   expect(execFileSync('bash', { input, encoding: 'utf8' })).toMatch(output);
 });
+
+it.runIf(process.platform === 'linux')(
+  'names the first process of a service that is missing',
+  () => {
+    const inputs = { units: '', processes: 'nfsd\nrpc.mountd\nrpc.statd', healthy: '' };
+    const script = loadShellScript('trial/scripts/check-health.sh', inputs);
+    const input = `systemctl() { :; }; pgrep() { [ "$3" = nfsd ]; }\n${script}`;
+    expect(execFileSync('bash', { input, encoding: 'utf8' })).toMatch(
+      /^rpc\.mountd is not running on \S+\n$/,
+    );
+  },
+);

@@ -87,9 +87,14 @@ const users = {
       { revert: 'all' },
       { run: 'LEAVE', on: 'node1' },
     ];
-    const trial = { id: 'custom', title: 'Custom', mayStop: false, steps };
+    const trial = { id: 'custom', title: 'Custom', steps };
     const baseline = await readBaseline(session);
-    const measurements = await measureTrial(session, { scenario, baseline }, trial, getOptions());
+    const { measurements } = await measureTrial(
+      session,
+      { scenario, baseline },
+      trial,
+      getOptions(),
+    );
     const run = { trial, measurements, round: 1, error: null, seconds: 1, inspectCommand: null };
     const { status } = evaluateTrial(run, scenario);
     return status === 'inconclusive' || status === 'error' ? 'unknown' : status;

@@ -3,7 +3,12 @@ import type { Lab } from '../../src/lab/state/lab.ts';
 import type { Shell } from '../../src/lab/state/machine.ts';
 import { onAbort } from '../../src/util/interruption.ts';
 import type { Draft } from '../checks/state-builder.ts';
-import { answerLogRead, formatSample } from '../fixtures/client-log.ts';
+import {
+  answerLogRead,
+  formatRecords,
+  formatSample,
+  isRecordRead,
+} from '../fixtures/client-log.ts';
 import { type InMemoryLab, unreachable } from '../support/in-memory-lab.ts';
 
 export const VIP = '192.168.56.100';
@@ -84,6 +89,7 @@ export function simulatePair(memory: InMemoryLab, flaws: Flaws) {
 
   function getOutput(script: string): string {
     if (script.includes('"lost COUNT"')) return `lost ${Number(has('losesData'))}`;
+    if (isRecordRead(script)) return formatRecords(log, Number(has('losesData')));
     if (!script.includes('offset_bytes')) return '';
     if (memory.power.node2 === 'off') pollsSinceCut += 1;
     if (has('regainsPower')) memory.power.node2 = 'running';

@@ -4,7 +4,9 @@ import {
   computeSlowdown,
   computeTimeoutScale,
   getTimeoutScale,
+  watchLoadPerCore,
 } from '../../src/util/host-speed.ts';
+import * as files from '../../src/util/read-file.ts';
 import { waitFor } from '../../src/util/wait.ts';
 
 vi.mock('node:os', async (importOriginal) => ({
@@ -50,4 +52,20 @@ it('extends a wait when the host becomes busy during it', async () => {
   };
   await waitFor(poll, { timeoutMs: 1000, intervalMs: 0 });
   expect(nowMs).toBe(10_000);
+});
+
+it.each([
+  ['no quota', 0, 0],
+  ['a quota that grants half of the wanted time', 1000, 2],
+  ['a quota that grants a quarter of the wanted time', 3000, 4],
+])('reads the load of an idle host with %s', async (_, throttledUsec, loadPerCore) => {
+  vi.mocked(loadavg).mockReturnValue([0, 0, 0]);
+  let stat = 'usage_usec 5000\nuser_usec 1\nthrottled_usec 700\n';
+  vi.spyOn(files, 'tryReadText').mockImplementation((path) =>
+    path === '/sys/fs/cgroup/cpu.stat' ? stat : null,
+  );
+  const work = async (): Promise<void> => {
+    stat = `usage_usec 6000\nuser_usec 1\nthrottled_usec ${700 + throttledUsec}\n`;
+  };
+  expect(await watchLoadPerCore(work)).toMatchObject({ loadPerCore });
 });

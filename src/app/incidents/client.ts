@@ -2,7 +2,7 @@ import type { CheckSpec } from '../../checks/index.ts';
 import type { IncidentCluster } from '../../course/model/incident.ts';
 import type { SolutionStep } from '../../course/model/lesson.ts';
 import type { Shell } from '../../lab/state/machine.ts';
-import { buildCountScript, buildInstallScript } from '../../trial/client/client.ts';
+import { buildInstallScript } from '../../trial/client/client.ts';
 import { findGaps, mergeGaps, parseSamples, type Sample } from '../../trial/client/samples.ts';
 import type { ClientSpec } from '../../trial/client/spec.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
@@ -37,7 +37,9 @@ const buildClientCheck = (
   command: { description, on: machine, run, exit: 0, matches },
 });
 
-const loadCountScript = (): string => buildCountScript(CLIENT_DIR, CLIENT_LOG);
+/** Returns the script that prints "lost COUNT" for an installed client. */
+export const loadCountScript = (dir = CLIENT_DIR, logFile = CLIENT_LOG): string =>
+  loadShellScript('app/incidents/scripts/count-lost-records.sh', { dir, log_file: logFile });
 
 const IS_RUNNING_SCRIPT = 'systemctl is-active client';
 

@@ -29,9 +29,13 @@ type Purpose = 'scenario' | 'playground' | 'demo';
 /** Returns the lab of a scenario, without writing anything. */
 export const planScenarioLab = (
   labName: string,
-  { topology, from }: Scenario,
+  { topology, from, fenceDevice: { type, delaySeconds } }: Scenario,
   purpose: Purpose,
-): Lab => createStubLab(labName, { purpose, topology, course: from?.course.name ?? 'scenarios' });
+): Lab =>
+  createStubLab(labName, {
+    ...{ purpose, topology, course: from?.course.name ?? 'scenarios' },
+    fenceDevice: { type, delaySeconds },
+  });
 
 /** Deletes a scenario's lab if it exists. The caller must hold the lab's lock. */
 export async function removeScenarioLab({ labName, run, deps }: ScenarioLabOptions): Promise<void> {
@@ -48,7 +52,7 @@ export async function createScenarioLab(
   scenario: Scenario,
   purpose: Purpose,
   options: ScenarioLabOptions,
-): Promise<LabHandle> {
+): Promise<LabHandle & { readonly imageCreatedAt: string }> {
   const { labName } = options;
   assertCanReplaceLab({ labName, purpose });
   await removeScenarioLab(options);
@@ -64,7 +68,7 @@ export async function createScenarioLab(
     writeCheckpointFile(lab, [
       { ...readImageHealth(image), ...checkpoint, createdAt: new Date().toISOString() },
     ]);
-    return { ...handle, lab: markComplete(lab) };
+    return { ...handle, lab: markComplete(lab), imageCreatedAt: image.manifest.createdAt };
   } catch (error) {
     if (!(error instanceof SetupError)) await removeScenarioLab(options);
     throwIfAborted(options.signal);

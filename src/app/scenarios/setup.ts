@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { resolveMachineNames } from '../../checks/machines.ts';
+import { expandMachineVariables } from '../../course/scenario/files.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import { DEFAULT_MIRROR, getDebianMirror } from '../../lab/box/debian-mirror.ts';
 import { formatAnsibleInventory, formatSshConfig } from '../../lab/ssh/export.ts';
@@ -31,12 +32,12 @@ const loadScript = (name: string, inputs: Record<string, string>): string =>
 
 /** Defines a step for the machines whose script is not empty. Returns no step if all are empty. */
 function defineGuestStep(
-  { machines }: Lab,
+  lab: Lab,
   title: string,
   getScript: (machine: string) => string,
 ): SetupStep[] {
-  const entries = machines
-    .map(({ name }) => [name, getScript(name)])
+  const entries = lab.machines
+    .map(({ name }) => [name, expandMachineVariables(getScript(name), lab, name)])
     .filter(([, script]) => script);
   return entries.length === 0 ? [] : [{ title, scripts: Object.fromEntries(entries) }];
 }
@@ -48,6 +49,7 @@ function defineGuestStep(
 export function listSetupLayers(lab: Lab, scenario: Scenario): SetupStep[][] {
   const selects = (on: string | string[], name: string): boolean =>
     resolveMachineNames(on, lab.machines).includes(name);
+  const { minBootSeconds } = scenario;
   const hosts = lab.machines.map(({ ip, name }) => `${ip} ${name}`).join('\n');
   const preparation = defineGuestStep(lab, 'Preparing the machines', () =>
     scenario.from === null ? loadScript('prepare-machine', { hosts }) : '',
@@ -69,6 +71,11 @@ export function listSetupLayers(lab: Lab, scenario: Scenario): SetupStep[][] {
       if (host !== undefined) return { title, host, inputsHash: scenario.hostInputsHash };
       return defineGuestStep(lab, title, (name) => (selects(on, name) ? run : ''));
     }),
+    ...defineGuestStep(lab, 'Delaying the boots', (name) =>
+      minBootSeconds && selects('nodes', name)
+        ? loadScript('delay-boot', { seconds: String(minBootSeconds) })
+        : '',
+    ),
   ];
   return installation.length === 0
     ? [[...preparation, ...configuration]]

@@ -1,9 +1,15 @@
+import { getNodeNames } from '../../checks/machines.ts';
+import { expandMachineVariables } from '../../course/scenario/files.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import {
   getFaultParameters,
   type ScenarioStep,
   type ScenarioTrial,
 } from '../../course/scenario/schema.ts';
+import { formatFenceEvent } from '../../lab/engine/engine.ts';
+import type { Lab } from '../../lab/state/lab.ts';
+import type { Shell } from '../../lab/state/machine.ts';
+import type { Sample } from '../../trial/client/samples.ts';
 import { STABLE_SECONDS } from '../../trial/client/view.ts';
 import type { Cluster } from '../../trial/cluster-handle.ts';
 import type { TrialOptions } from '../../trial/context.ts';
@@ -11,46 +17,61 @@ import type { ClientEvidence, Evidence } from '../../trial/evidence.ts';
 import type { Baseline } from '../../trial/health.ts';
 import { judgeTrial } from '../../trial/judge.ts';
 import { runTrial } from '../../trial/run.ts';
-import type { ClientWait, Expectation, TrialStep } from '../../trial/steps.ts';
+import type { Expectation, Trial, TrialStep } from '../../trial/steps.ts';
 import { HalabError } from '../../util/errors.ts';
 import { type Period, roundToTenths } from '../../util/period.ts';
+import { listUnjustifiedFencings, SWITCHOVER } from './fencings.ts';
+import { holdStep } from './hold.ts';
 import { FAILBACK_WATCH_SECONDS, listLaterStepTimes, type Measurements } from './results.ts';
 
 /**
  * Runs the steps of a trial on a working cluster, ends the faults, and waits for the recovery.
+ * @returns The measurements, and a text with one line for each request.
  * @throws HalabError if the cluster does not work at first, the client cannot be controlled, or
  * the signal aborts.
  */
 export async function measureTrial(
   cluster: Cluster,
   { scenario, baseline }: { readonly scenario: Scenario; readonly baseline: Baseline },
-  { steps }: ScenarioTrial,
+  trial: ScenarioTrial,
   options: TrialOptions,
-): Promise<Measurements> {
-  const limitSeconds = scenario.expect.maxRecoverySeconds;
-  const recovery: TrialStep[] = [
-    { type: 'revert', limitSeconds },
-    {
-      type: 'expect',
-      health: { baseline, healthy: scenario.healthy },
-      servedSeconds: STABLE_SECONDS,
-      stableSeconds: FAILBACK_WATCH_SECONDS,
-      patience: { timeoutSeconds: limitSeconds, isFixedDeadline: true },
-    },
-  ];
-  const translate = (step: ScenarioStep, index: number): TrialStep[] => {
-    if (step.revert !== 'all')
-      return [toAction(step, index + 1, limitSeconds), waitForReaction(scenario, step)];
-    return baseline.resources.length > 0 ? [...recovery, { type: 'wait-for-bans' }] : recovery;
+): Promise<{ measurements: Measurements; history: string }> {
+  const { healthy, services, expect } = scenario;
+  const limitSeconds = expect.maxRecoverySeconds;
+  const revert: TrialStep = { type: 'revert', limitSeconds };
+  const recovered: Expectation = {
+    type: 'expect',
+    health: { baseline, healthy, services },
+    servedSeconds: STABLE_SECONDS,
+    stableSeconds: FAILBACK_WATCH_SECONDS,
+    patience: { timeoutSeconds: limitSeconds, isFixedDeadline: true },
   };
-  const body = steps.length === 0 ? [waitForReaction(scenario, {})] : steps.flatMap(translate);
-  const all = [expectWorking(scenario, 3), ...body, ...recovery];
-  return toMeasurements(
-    await runSteps(cluster, scenario, all, options),
-    scenario,
-    cluster.lab.state.name,
+  const mayStop = new Set<TrialStep>();
+  const translate = (step: ScenarioStep, index: number): TrialStep[] => {
+    if (step.revert === 'all')
+      return [revert, recovered, ...(baseline.resources.length > 0 ? [waitForBans] : [])];
+    const action = toAction(step, index + 1, limitSeconds);
+    if (step.mayStop) mayStop.add(action);
+    return [action, holdStep(scenario, step)];
+  };
+  const body = trial.steps.length === 0 ? [holdStep(scenario, {})] : trial.steps.flatMap(translate);
+  const steps = [expectWorking(scenario, 3), ...body, revert, recovered];
+  const repair = scenario.repair.map(({ on, run }) =>
+    toRun(on, run, 'The repair', 'command to repair'),
   );
+  const listCleanupSteps = (failed: TrialStep): TrialStep[] => {
+    if (failed === steps[0]) return [];
+    if (failed !== recovered && failed !== revert) return [revert, recovered];
+    return repair.length === 0 ? [] : [...repair, recovered];
+  };
+  const evidence = await runSteps(cluster, scenario, { steps, listCleanupSteps }, options);
+  return {
+    measurements: toMeasurements(evidence, scenario, cluster.lab, mayStop),
+    history: formatHistory(evidence),
+  };
 }
+
+const waitForBans: TrialStep = { type: 'wait-for-bans' };
 
 /**
  * Verifies that a new cluster is idle and serves the client, and that its records can be read back.
@@ -58,97 +79,155 @@ export async function measureTrial(
  */
 export async function verifyWorking(cluster: Cluster, scenario: Scenario, options: TrialOptions) {
   const steps = [expectWorking(scenario, STABLE_SECONDS)];
-  const lostWrites = (await runSteps(cluster, scenario, steps, options)).client?.lostWrites;
-  if (lostWrites)
+  const records = (await runSteps(cluster, scenario, { steps }, options)).client?.records;
+  if (typeof records === 'string') throw createNotWorkingError(records);
+  if (records?.lost.length)
     throw createNotWorkingError(
       'The client does not read back all acknowledged records. "read" must print each record on a line of its own.',
     );
+  if (records?.inconsistencies.length)
+    throw createNotWorkingError(records.inconsistencies.join(' '));
+}
+
+/**
+ * Powers all nodes off, and verifies that the client notices. The caller must restore the VMs.
+ * @returns The node that was active.
+ * @throws HalabError if the client is still served, because it would then pass every trial.
+ */
+export async function verifyClientFails(
+  cluster: Cluster,
+  scenario: Scenario,
+  options: TrialOptions,
+) {
+  const { lateSeconds, pauseSeconds } = scenario.client;
+  // Only the second request is certain to have been sent after the power cut.
+  const waitSeconds = 2 * (lateSeconds + pauseSeconds) + 1;
+  const steps: TrialStep[] = [
+    expectWorking(scenario, 1),
+    { type: 'fault', kind: 'power-off', on: 'nodes', skipsFlush: true },
+    { type: 'wait-for-client', isOver: (_, seconds) => seconds >= waitSeconds },
+  ];
+  const evidence = await runSteps(cluster, scenario, { steps }, options, false);
+  const [problem] = judgeTrial(evidence, cluster.lab.state.name).verdicts;
+  if (problem) throw new HalabError('Cannot test the client.', { reason: problem.evidence });
+  const offAt = evidence.steps[1]?.endedAt ?? 0;
+  const isServed = ({ isOk, at, seconds }: Sample) => isOk && at - seconds > offAt;
+  if (evidence.client?.view.samples.some(isServed))
+    throw new HalabError('The client is served although all nodes are off, so no trial can fail.', {
+      reason: 'A request must succeed only if the cluster has answered it.',
+      next: 'Correct the key "client", and run the same command again.',
+    });
+  return evidence.client?.activity[0]?.node;
 }
 
 const createNotWorkingError = (reason: string): HalabError =>
   new HalabError('The scenario does not work, although no fault is active yet.', { reason });
 
-/** Runs steps with the scenario's client. The first step must come from `expectWorking`. */
+/** Runs a trial with the scenario's client. The first step must come from `expectWorking`. */
 async function runSteps(
   cluster: Cluster,
   { client: spec, clientMachine: machine, active }: Scenario,
-  steps: readonly TrialStep[],
+  trial: Trial,
   options: TrialOptions,
+  readsRecords = true,
 ): Promise<Evidence> {
-  const client = { machine, spec, active, runtimeSeconds: 'infinity' } as const;
-  const evidence = await runTrial(cluster, { steps, client, endsFaults: true }, options);
+  const client = { machine, spec, active, runtimeSeconds: 'infinity', readsRecords } as const;
+  const shell: Shell = {
+    runAsRoot: (name, script, shellOptions) =>
+      cluster.shell.runAsRoot(
+        name,
+        expandMachineVariables(script, cluster.lab, name),
+        shellOptions,
+      ),
+  };
+  const evidence = await runTrial({ ...cluster, shell }, { ...trial, client }, options);
   const problem = judgeTrial(evidence, cluster.lab.state.name).steps[0]?.own;
   if (problem) throw createNotWorkingError(problem.evidence);
   return evidence;
 }
 
-const expectWorking = ({ healthy, expect }: Scenario, servedSeconds: number): Expectation => ({
+const expectWorking = (
+  { healthy, services, expect }: Scenario,
+  servedSeconds: number,
+): Expectation => ({
   type: 'expect',
   // A restore steps the clocks, which makes PostgreSQL drop its replication connections.
-  health: { baseline: null, healthy },
+  health: { baseline: null, healthy, services },
   servedSeconds,
   patience: { timeoutSeconds: Math.max(60, expect.maxRecoverySeconds), isFixedDeadline: true },
 });
 
+const toRun = (on: string, script: string, description: string, event: string): TrialStep => ({
+  ...{ type: 'run', on: [on] },
+  ...{ script, description, event },
+});
+
 function toAction(step: ScenarioStep, number: number, limitSeconds: number): TrialStep {
-  const { fault, on = '', run: script = '', revert } = step;
+  const { fault, on = '', run = '', revert } = step;
   if (revert !== undefined) return { type: 'revert', on: revert, limitSeconds };
-  const description = "The trial's command";
+  if (step.movesService) return toRun(on, run, 'The switchover', SWITCHOVER);
   if (fault === undefined)
-    return { type: 'run', on: [on], script, description, event: `command of step ${number}` };
+    return toRun(on, run, "The trial's command", `command of step ${number}`);
   const parameters = getFaultParameters(step);
   return { type: 'fault', kind: fault, on, parameters, skipsFlush: true };
 }
 
-/**
- * Waits until the cluster has reacted to a step: the client is served, or the outage has exceeded
- * its limit. The step's `seconds` replace that condition.
- */
-function waitForReaction(
-  { holdSeconds, expect }: Scenario,
-  { seconds: fixedSeconds, revert }: ScenarioStep,
-): ClientWait {
-  // A node that boots alone may wait long for its peers before it starts the service.
-  const limitSeconds =
-    revert === undefined ? expect.maxOutageSeconds + STABLE_SECONDS : expect.maxRecoverySeconds;
-  return {
-    type: 'wait-for-client',
-    isOver({ now, servedSeconds, outages }, seconds) {
-      if (fixedSeconds !== undefined) return seconds >= fixedSeconds;
-      if (seconds < Math.max(holdSeconds, STABLE_SECONDS)) return false;
-      const downSeconds = Math.min(seconds, now - (outages.at(-1)?.from ?? now));
-      // A service that flaps is never down or served for long.
-      return (
-        servedSeconds >= STABLE_SECONDS ||
-        downSeconds > limitSeconds ||
-        seconds > holdSeconds + 2 * limitSeconds
-      );
-    },
-  };
+/** Returns a line for each request: its time in the trial, its result, its record and its error. */
+function formatHistory({ steps, client }: Evidence): string {
+  const { view, records } = client as ClientEvidence;
+  const lost = new Set(typeof records === 'object' ? records?.lost : []);
+  const lines = view.samples.map((sample) => {
+    const { at, isOk, record, connection, server, error } = sample;
+    const result = lost.has(sample) ? 'LOST' : isOk ? 'ok' : 'failed';
+    const seconds = (at - (steps[0]?.endedAt ?? 0)).toFixed(1);
+    return `${[seconds, result, record, connection, server, error].filter(Boolean).join(' ')}\n`;
+  });
+  return lines.join('');
 }
 
+/** Lists the periods from each step that may stop the service until the next recovery. */
+const listAllowedStops = ({ steps }: Evidence, mayStop: ReadonlySet<TrialStep>): Period[] =>
+  steps.flatMap(({ step }, index) => {
+    if (!mayStop.has(step)) return [];
+    const end = steps.slice(index).find((later) => later.step.type === 'expect') ?? steps.at(-1);
+    // The first request to fail may have been sent just before the step.
+    return { from: (steps[index - 1]?.endedAt ?? 0) - 1, until: end?.endedAt ?? 0 };
+  });
+
 /** Converts evidence into the form that reports store, with times from the end of the first step. */
-function toMeasurements(evidence: Evidence, scenario: Scenario, labName: string): Measurements {
-  const { steps, events, loadPerCore } = evidence;
-  const { view, activity, lostWrites, stalledNodes, explain } = evidence.client as ClientEvidence;
-  const startedAt = steps[0]?.endedAt ?? 0;
-  const toTrialTime = (at: number): number => roundToTenths(Math.max(0, at - startedAt));
+function toMeasurements(
+  evidence: Evidence,
+  scenario: Scenario,
+  lab: Lab,
+  mayStop: ReadonlySet<TrialStep>,
+): Measurements {
+  const { steps, loadPerCore } = evidence;
+  const { view, activity, records, stalledNodes, explain } = evidence.client as ClientEvidence;
+  const [startedAt = 0, endedAt = 0] = [steps[0]?.endedAt, steps.at(-1)?.endedAt];
+  const toTrialTime = (at: number): number =>
+    roundToTenths(Math.max(0, Math.min(at, endedAt) - startedAt));
   const shift = ({ from, until }: Period): Period => ({
     from: toTrialTime(from),
     until: toTrialTime(until),
   });
-  const isInTrial = ({ until }: Period): boolean => until > startedAt;
+  // What happens during the clean-up after a failed step is not judged.
+  const isInTrial = ({ from, until }: Period): boolean => until > startedAt && from < endedAt;
+  const events = evidence.events.filter(({ at }) => at <= endedAt);
+  const requests = view.samples.filter(({ at }) => startedAt < at && at <= endedAt);
+  const countFailed = (samples: readonly Sample[]) => samples.filter(({ isOk }) => !isOk).length;
   // `evaluateTrial` applies the overload rule to the stored measurements.
-  const [problem] = judgeTrial({ ...evidence, loadPerCore: 0 }, labName).verdicts;
+  const [problem] = judgeTrial({ ...evidence, loadPerCore: 0 }, lab.state.name).verdicts;
   const isRecovery = problem?.status === 'failed' && steps.at(-1)?.step.type !== 'run';
   return {
-    seconds: toTrialTime(steps.at(-1)?.endedAt ?? 0),
+    seconds: toTrialTime(endedAt),
     events: events
-      .map((event) => ({ ...event, at: toTrialTime(event.at) }))
+      .map(({ at, type, text }) => ({ at: toTrialTime(at), type, text }))
       .sort((a, b) => a.at - b.at),
+    allowedStops: listAllowedStops(evidence, mayStop).map(shift),
     outages: view.outages.filter(isInTrial).map((outage) => ({
       ...shift(outage),
-      isOpen: outage.isOpen,
+      isOpen: outage.isOpen || outage.until > endedAt,
+      failedRequests: countFailed(outage.lost),
       error: outage.lost.findLast(({ error }) => error)?.error ?? '',
       explanation: explain(outage, listLaterStepTimes(outage, events)),
     })),
@@ -157,10 +236,27 @@ function toMeasurements(evidence: Evidence, scenario: Scenario, labName: string)
       gaps: (view.gaps[index] ?? []).filter(isInTrial).map(shift),
     })),
     activity: activity
-      .filter((period) => period.until > startedAt - STABLE_SECONDS)
+      .filter((period) => isInTrial({ ...period, until: period.until + STABLE_SECONDS }))
       .map((period) => ({ ...period, ...shift(period) })),
+    requests: requests.length,
+    failedRequests: countFailed(requests),
     acknowledged: view.samples.filter(({ isOk }) => isOk).length,
-    lostWrites,
+    records:
+      records === null || typeof records === 'string'
+        ? records
+        : {
+            lost: records.lost.map(({ record, at }) => ({
+              record,
+              at: roundToTenths(at - startedAt),
+            })),
+            inconsistencies: records.inconsistencies,
+          },
+    unjustifiedFencings: listUnjustifiedFencings(events, getNodeNames(lab.machines)).map(
+      (fence) => `${formatFenceEvent(fence)} at ${toTrialTime(Date.parse(fence.at) / 1000)} s`,
+    ),
+    fenceRaces: events.flatMap(({ fence }) =>
+      fence?.isRace ? [`${fence.by} and ${fence.machine}`] : [],
+    ),
     recoveryProblem: isRecovery ? problem.evidence : null,
     stepError: problem && !isRecovery ? { status: problem.status, text: problem.evidence } : null,
     stalledNodes,

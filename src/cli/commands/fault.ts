@@ -28,6 +28,8 @@ interface FaultOptions {
   readonly json: boolean;
   /** The interface or network of a network fault. */
   readonly link?: string;
+  readonly port?: string;
+  readonly path?: string;
   /** The systemd unit of the service that a fault acts on. */
   readonly unit?: string;
   readonly process?: string;

@@ -123,9 +123,10 @@ export async function runScenarioRunCommand(
   assertNoLinks(outputDir);
   await confirmHostAccess(global, scenario);
   const outputArgs = options.output || shard ? ['--output', outputDir] : [];
+  // A repeat in the same lab would delete the VMs of the failure.
   const command = halabCommand(
-    labName === 'scenario' ? null : labName,
-    formatShellCommand(['scenario', 'run', file, ...outputArgs]),
+    'repeat',
+    formatShellCommand(['scenario', 'run', file, ...outputArgs, '--no-keep']),
   );
   const report = selectRequested(
     await withProgress({ labName: null, json }, (emit) =>

@@ -26,6 +26,15 @@ export interface GuestFile {
   readonly base64: string;
 }
 
+/** The variables that differ between machines. The loader leaves them in the file's texts. */
+export const machineVariables = { hostname: '{{hostname}}', ip: '{{ip}}' };
+
+/** Replaces the `machineVariables` in a text that one machine runs or receives. */
+export const expandMachineVariables = (text: string, { variables }: Lab, machine: string): string =>
+  text
+    .replaceAll(machineVariables.hostname, machine)
+    .replaceAll(machineVariables.ip, variables[`${machine}_ip`] ?? '');
+
 /** The default directory of the reports. */
 export const RESULTS_DIR = 'halab-results';
 
@@ -67,32 +76,40 @@ export function readGuestFiles(
 ): { files: GuestFile[]; sourceFiles: string[] } {
   const sourceFiles = new Set<string>();
   let totalBytes = 0;
-  const guestFiles = files.flatMap(({ from, to, on, mode, template }, index) => {
-    const machines = resolveMachineNames(on, lab.machines);
-    let source: ReturnType<typeof locate>;
-    let bytes: Buffer;
-    try {
-      if (totalBytes > MAX_TOTAL_BYTES) throw new Error('the files are too large in total');
-      source = locate(yaml, from);
-      bytes = readRegularFile(source.path, MAX_FILE_BYTES);
-    } catch (error) {
-      yaml.report(['files', index, 'from'], describeReadError(from, error));
-      return [];
-    }
-    sourceFiles.add(source.realName);
-    totalBytes += bytes.length * machines.length;
-    return machines.map((machine, position) => {
-      // Every machine would report the same problems.
-      const content = template
-        ? expandFile(source.path, lab, machine, position === 0 ? diagnostics : [])
-        : bytes;
-      return { machine, path: to, mode, base64: content.toString('base64') };
-    });
-  });
+  const guestFiles = files.flatMap(
+    ({ from = '', content: inline, to, on, mode, template }, index) => {
+      const machines = resolveMachineNames(on, lab.machines);
+      const toFile = (machine: string, content: Buffer | string): GuestFile => {
+        const expanded =
+          typeof content === 'string' && expandMachineVariables(content, lab, machine);
+        return {
+          machine,
+          path: to,
+          mode,
+          base64: Buffer.from(expanded || content).toString('base64'),
+        };
+      };
+      if (inline !== undefined) return machines.map((machine) => toFile(machine, inline));
+      let source: ReturnType<typeof locate>;
+      let bytes: Buffer;
+      try {
+        if (totalBytes > MAX_TOTAL_BYTES) throw new Error('the files are too large in total');
+        source = locate(yaml, from);
+        bytes = readRegularFile(source.path, MAX_FILE_BYTES);
+      } catch (error) {
+        yaml.report(['files', index, 'from'], describeReadError(from, error));
+        return [];
+      }
+      sourceFiles.add(source.realName);
+      totalBytes += bytes.length * machines.length;
+      const content = template ? expandFile(source.path, lab, diagnostics) : bytes;
+      return machines.map((machine) => toFile(machine, content));
+    },
+  );
   return { files: guestFiles, sourceFiles: [...sourceFiles] };
 }
 
-function expandFile(path: string, { variables }: Lab, machine: string, diagnostics: Diagnostic[]) {
+function expandFile(path: string, { variables }: Lab, diagnostics: Diagnostic[]): string {
   const report = (message: string, line?: number, column?: number): void =>
     createReporter(path, diagnostics)(
       `${message} (to copy the file unchanged, set "template: false")`,
@@ -100,11 +117,8 @@ function expandFile(path: string, { variables }: Lab, machine: string, diagnosti
       column,
     );
   const text = readText(path, report) ?? '';
-  const all = { ...variables, hostname: machine, ip: variables[`${machine}_ip`] ?? '' };
-  return Buffer.from(
-    expandTemplate(text, all, [], (message, offset) =>
-      report(message, ...toLineAndColumn(text, offset)),
-    ),
+  return expandTemplate(text, { ...variables, ...machineVariables }, [], (message, offset) =>
+    report(message, ...toLineAndColumn(text, offset)),
   );
 }
 

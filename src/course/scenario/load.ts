@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import * as z from 'zod';
+import { resolveMachineNames } from '../../checks/machines.ts';
 import { createStubLab } from '../../lab/state/lab.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import { defaultLayout, findClientMachine, type Topology } from '../../lab/state/topology.ts';
 import { topologySchema } from '../../lab/state/topology-schema.ts';
 import { getLabVariables } from '../../lab/state/variables.ts';
@@ -18,14 +20,14 @@ import { getCourseDir, listCourses } from '../model/courses.ts';
 import type { Course } from '../model/lesson.ts';
 import { type Diagnostic, sortDiagnostics, summarizeDiagnostics } from '../yaml/diagnostic.ts';
 import { YamlFile } from '../yaml/yaml-file.ts';
-import { type GuestFile, hashHostInputs, readGuestFiles } from './files.ts';
-import { lintMachines, lintSteps, lintTrialIds, lintTrust } from './lint.ts';
-import { deriveDefaultPlan } from './plan.ts';
+import { type GuestFile, hashHostInputs, machineVariables, readGuestFiles } from './files.ts';
+import { lintMachines, lintScripts, lintSteps, lintTrialIds, lintTrust } from './lint.ts';
+import { deriveDefaultPlan, matchesTrial } from './plan.ts';
 import { fromSchema, type ScenarioFile, scenarioFileSchema } from './schema.ts';
 
 /** A cluster, a client and a plan of faults. `trials` includes the default plan. */
 export interface Scenario
-  extends Omit<ScenarioFile, 'topology' | 'from' | 'files' | 'client' | 'holdSeconds'> {
+  extends Omit<ScenarioFile, 'topology' | 'from' | 'files' | 'client' | 'holdSeconds' | 'expect'> {
   /** The path or built-in name that the user gave. */
   readonly source: string;
   /** A name for images and reports, from the name of the file. */
@@ -41,11 +43,15 @@ export interface Scenario
   readonly hostInputsHash: string;
   readonly client: ClientSpec;
   readonly clientMachine: string;
+  readonly expect: ScenarioFile['expect'] & { readonly maxOverlapSeconds: number };
   /** How long a fault lasts at least, so that the cluster has time to react to it. */
   readonly holdSeconds: number;
 }
 
 const DEFAULT_HOLD_SECONDS = 30;
+/** A VRRP master that resumes from a pause keeps its address until the next advertisement. */
+const STATELESS_OVERLAP_SECONDS = 3;
+const DEFAULT_TIMEOUT_SECONDS = 5;
 
 /** Lists the names of the scenarios that ship with halab. */
 export const listBuiltInScenarios = (): string[] =>
@@ -120,16 +126,22 @@ function readScenario(
 ): Omit<Scenario, 'source'> | null {
   const lab = createStubLab(DEFAULT_LAB_NAME, { topology: start.topology });
   const { machines } = lab;
-  const yaml = new YamlFile(path, lab.variables, { diagnostics });
+  const yaml = new YamlFile(path, { ...lab.variables, ...machineVariables }, { diagnostics });
   const file = yaml.read(scenarioFileSchema, start.topology);
   if (file === null) return null;
-  const client = resolveClient(file.client);
+  const client = resolveClient(file.client, machines);
   const clientMachine = file.client.on ?? findClientMachine(machines)?.name ?? '';
-  const inputs = { machines, clientMachine, service: file.service, hasData: storesRecords(client) };
-  const trials = [...(file.defaultPlan ? deriveDefaultPlan(inputs) : []), ...file.trials];
-  lintMachines(yaml, machines, clientMachine);
+  const hasData = storesRecords(client);
+  const plan = file.defaultPlan
+    ? deriveDefaultPlan({ ...file, machines, clientMachine, hasData })
+    : [];
+  const trials = [...plan, ...file.trials].filter(
+    ({ id }) => !file.skip.some((pattern) => matchesTrial(pattern, id)),
+  );
+  lintMachines(yaml, file, machines, clientMachine);
   lintTrust(yaml, file);
-  lintTrialIds(yaml, file, trials);
+  lintTrialIds(yaml, file, [...plan, ...file.trials], trials);
+  lintScripts(yaml, file);
   lintSteps(yaml, file, machines, clientMachine);
   const lacksLibpq = client.kind === 'postgresql' && !start.topology.addons?.includes('postgresql');
   return {
@@ -148,24 +160,37 @@ function readScenario(
     hostInputsHash: hashHostInputs(yaml, file),
     client,
     clientMachine,
+    expect: {
+      ...file.expect,
+      maxOverlapSeconds: file.expect.maxOverlapSeconds ?? (hasData ? 0 : STATELESS_OVERLAP_SECONDS),
+    },
     holdSeconds: file.holdSeconds ?? Math.min(DEFAULT_HOLD_SECONDS, file.expect.maxOutageSeconds),
     trials,
   };
 }
 
-function resolveClient(client: ScenarioFile['client']): ClientSpec {
+function resolveClient(client: ScenarioFile['client'], machines: readonly Machine[]): ClientSpec {
   const kind = clientKinds.find((key) => key in client) ?? 'write';
-  const { read, contains, mountOptions, intervalSeconds = kind === 'ping' ? 0.1 : 0.25 } = client;
+  const { read, servers, method, body, contains, mountOptions } = client;
+  const {
+    timeoutSeconds = DEFAULT_TIMEOUT_SECONDS,
+    intervalSeconds = kind === 'ping' ? 0.1 : 0.25,
+  } = client;
   const connections: ClientSpec['connections'] =
     kind === 'ping' || kind === 'write' ? ['new'] : ['new', 'long-lived'];
   return {
     kind,
-    target: kind === 'write' ? `set -e\n${client.write}` : (client[kind] ?? ''),
+    // A failed write that went unnoticed would count as acknowledged, and then as lost.
+    target: kind === 'write' ? `set -eo pipefail\n${client.write}` : (client[kind] ?? ''),
     connections,
     pauseSeconds: intervalSeconds * connections.length,
     lateSeconds: kind === 'ping' ? 1 : 3,
     // A failed read that went unnoticed would make every record count as lost.
     read: read && `set -eo pipefail\n${read}`,
+    servers: servers ? resolveMachineNames(servers, machines) : undefined,
+    timeoutSeconds,
+    method,
+    body,
     contains,
     mountOptions,
   };

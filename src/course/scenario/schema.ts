@@ -10,15 +10,26 @@ import { idSchema, LESSON_FORMAT, textSchema as text } from '../model/lesson.ts'
 /** The ways in which a cluster can fail a trial. */
 export const findingKinds = [
   'lost-writes',
+  'inconsistent-data',
   'two-active',
+  'fence-race',
+  'fencing',
   'outage',
+  'failed-requests',
   'no-recovery',
   'failback',
 ] as const;
 export type FindingKind = (typeof findingKinds)[number];
 
 /** The words that a trial can use in place of a machine's name. */
-export const roles = ['active', 'standby', 'last-standby', 'standbys', 'nodes'] as const;
+export const roles = [
+  'active',
+  'first-active',
+  'standby',
+  'last-standby',
+  'standbys',
+  'nodes',
+] as const;
 
 const seconds = z.number().min(0).max(3600, 'expected at most 3600 seconds');
 
@@ -30,19 +41,29 @@ const requireOneOf = (...keys: readonly string[]) =>
   );
 
 const packageList = z
-  .array(z.string().regex(/^[a-z0-9][a-z0-9+.-]+$/, 'expected the name of a Debian package'))
+  .array(
+    z
+      .string()
+      .regex(
+        /^[a-z0-9][a-z0-9+.-]+(=\d[\w.+:~-]*)?$/,
+        'expected the name of a Debian package, or NAME=VERSION',
+      ),
+  )
   .min(1);
 
-const fileSchema = z.strictObject({
-  from: text,
-  to: z.string().regex(/^\/.*[^/]$/, 'expected the absolute path of a file'),
-  on: machineSelectorSchema.default('nodes'),
-  mode: z
-    .string()
-    .regex(/^[0-7]{3,4}$/, 'expected an octal mode such as "755"')
-    .default('644'),
-  template: z.boolean().default(true),
-});
+const fileSchema = z
+  .strictObject({
+    from: text.optional(),
+    content: z.string().optional(),
+    to: z.string().regex(/^\/.*[^/]$/, 'expected the absolute path of a file'),
+    on: machineSelectorSchema.default('nodes'),
+    mode: z
+      .string()
+      .regex(/^[0-7]{3,4}$/, 'expected an octal mode such as "755"')
+      .default('644'),
+    template: z.boolean().default(true),
+  })
+  .check(requireOneOf('from', 'content'));
 
 const setupStepSchema = z
   .strictObject({
@@ -56,6 +77,15 @@ const setupStepSchema = z
     'expected the keys "on" and "run", or the keys "host" and "inputs" (the files and directories that the command reads)',
   );
 
+/** The keys of a client that apply to only one kind of request. */
+const keysOfOneKind = {
+  contains: 'http',
+  method: 'http',
+  body: 'http',
+  mountOptions: 'nfs',
+  timeoutSeconds: 'write',
+};
+
 const clientSchema = z
   .strictObject({
     on: createMachineSchema().optional(),
@@ -63,7 +93,10 @@ const clientSchema = z
     http: z
       .string()
       .refine(
-        (url) => /^https?:\/\/[^@/]+(\/|$)/.test(url) && /^[!-~]+$/.test(url) && URL.canParse(url),
+        (url) =>
+          /^https?:\/\/[^@/]+(\/|$)/.test(url) &&
+          /^[!-~]+$/.test(url) &&
+          URL.canParse(url.replace('$server', 'server')),
         'expected a URL such as http://{{vip}}/',
       )
       .optional(),
@@ -77,41 +110,64 @@ const clientSchema = z
       .optional(),
     write: text.optional(),
     read: text.optional(),
+    servers: machineSelectorSchema.optional(),
+    timeoutSeconds: seconds.positive().optional(),
+    method: z.enum(['GET', 'POST', 'PUT', 'PATCH']).optional(),
+    body: text.optional(),
     contains: text.optional(),
     mountOptions: text.optional(),
-    intervalSeconds: z.number().min(0.05).max(1).optional(),
+    intervalSeconds: z.number().min(0.05).max(5).optional(),
   })
   .check(requireOneOf(...clientKinds))
-  .superRefine(({ ping, http, nfs, read, contains, mountOptions }, context) => {
+  .superRefine((client, context) => {
     const refuse = (key: string, message: string) =>
       context.addIssue({ code: 'custom', path: [key], message });
-    if (contains && !http) refuse('contains', '"contains" applies only to an "http" client');
-    if (mountOptions && !nfs)
-      refuse('mountOptions', '"mountOptions" applies only to an "nfs" client');
-    if (read && (ping || http?.includes('$record') === false))
+    for (const [key, kind] of Object.entries(keysOfOneKind))
+      if (key in client && !(kind in client)) refuse(key, `"${key}" needs the key "${kind}"`);
+    const { ping, http, body = '', postgresql, write, read, servers } = client;
+    if (read && (ping || (http && !`${http}${body}`.includes('$record'))))
       refuse('read', '"read" needs a client that writes $record');
+    const usesServer = /\$\{?server\b/.test([http, postgresql, write, read].join(' '));
+    if (servers && !usesServer) refuse('servers', 'neither the requests nor "read" use $server');
+    if (!servers && `${http}${postgresql}`.includes('$server'))
+      refuse(http ? 'http' : 'postgresql', '$server needs the key "servers"');
   });
+
+const serviceSchema = z
+  .strictObject({
+    unit: text.optional(),
+    process: text.max(15, 'Linux shortens a process name to 15 characters').optional(),
+    on: z.enum(['active', 'nodes']).default('active'),
+    port: z.int().min(1).max(65_535).optional(),
+  })
+  .check(requireOneOf('unit', 'process'));
 
 const targetSchema = createMachineSchema(...roles);
 
 const stepSchema = z
   .strictObject({
     fault: z.enum(faultNames).optional(),
-    ...Object.fromEntries(parameterNames.map((name) => [name, text.optional()])),
+    ...Object.fromEntries(
+      parameterNames.map((name) => [name, z.union([text, z.int()]).optional()]),
+    ),
     run: text.optional(),
     on: targetSchema.optional(),
     revert: createMachineSchema(...roles, 'all').optional(),
     seconds: seconds.optional(),
+    mayStop: z.boolean().optional(),
+    movesService: z.boolean().optional(),
   })
   .check(requireOneOf('fault', 'run', 'revert'))
-  .superRefine(({ fault, run: _, revert, ...others }, context) => {
+  .superRefine(({ fault, run, revert, ...others }, context) => {
     const { parameters = {} } = fault === undefined ? {} : getFaultKind(fault);
     const names = [...Object.keys(parameters), ...(revert === undefined ? ['on'] : [])];
     for (const name of names)
       if (!parameters[name]?.optional && !(name in others))
         context.addIssue(`this step also requires the key "${name}"`);
+    const optional =
+      revert === 'all' ? [] : ['seconds', 'mayStop', ...(run ? ['movesService'] : [])];
     for (const name of Object.keys(others))
-      if (!names.includes(name) && (name !== 'seconds' || revert === 'all'))
+      if (!names.includes(name) && !optional.includes(name))
         context.addIssue(`this step does not accept the key "${name}"`);
     if ('process' in parameters && 'unit' in others === 'process' in others)
       context.addIssue('expected exactly one of the keys unit, process');
@@ -120,7 +176,7 @@ const stepSchema = z
 const trialSchema = z.strictObject({
   id: idSchema.max(35, 'expected at most 35 characters'),
   title: text,
-  mayStop: z.boolean().default(false),
+  mayOverlap: z.boolean().optional(),
   steps: z.array(stepSchema).min(1),
 });
 
@@ -148,28 +204,46 @@ export const scenarioFileSchema = z
       .default([]),
     files: z.array(fileSchema).default([]),
     setup: z.array(setupStepSchema).default([]),
+    fenceDevice: z
+      .strictObject({
+        type: z.enum(['ideal', 'bmc']).default('ideal'),
+        delaySeconds: z.number().min(0).max(20, 'fence_virt waits for only 30 s').default(3),
+        sharesPower: z.boolean().default(true),
+      })
+      .prefault({}),
+    minBootSeconds: z.int().positive().max(600).optional(),
     client: clientSchema,
     active: z
       .strictObject({
         address: z.ipv4('expected an IPv4 address').optional(),
         command: text.optional(),
+        count: z.int().positive().optional(),
       })
-      .check(requireOneOf('address', 'command')),
-    service: z
+      .refine(
+        ({ address, command, count = 1 }) =>
+          address ? !command && count === 1 : command || count > 1,
+        'expected either the key "address", or "command" and "count"',
+      ),
+    services: z.array(serviceSchema).default([]),
+    data: z
       .strictObject({
-        unit: text.optional(),
-        process: text.max(15, 'Linux shortens a process name to 15 characters').optional(),
+        path: z.string().regex(/^\//, 'expected an absolute path'),
+        shared: z.boolean().default(false),
       })
-      .check(requireOneOf('unit', 'process'))
       .optional(),
+    switchover: text.optional(),
     healthy: text.optional(),
+    repair: z.array(z.strictObject({ on: targetSchema, run: text })).default([]),
     expect: z.strictObject({
       maxOutageSeconds: seconds.positive(),
       maxFailbackSeconds: seconds.default(1),
       maxRecoverySeconds: seconds.positive().default(180),
+      maxOverlapSeconds: seconds.optional(),
+      maxFailedPercent: z.number().min(0).max(100).default(2),
     }),
     holdSeconds: seconds.optional(),
     defaultPlan: z.boolean().default(true),
+    skip: z.array(text).default([]),
     trials: z.array(trialSchema).default([]),
     limits: z
       .array(
@@ -177,6 +251,7 @@ export const scenarioFileSchema = z
           trials: z.array(idSchema).min(1),
           findings: z.array(z.enum(findingKinds)).min(1),
           maxLostWrites: z.int().positive().optional(),
+          required: z.boolean().optional(),
           reason: text,
         }),
       )
@@ -186,10 +261,13 @@ export const scenarioFileSchema = z
 
 export type ScenarioFile = z.infer<typeof scenarioFileSchema>;
 
-/** A sequence of faults. `mayStop` accepts an outage for as long as the faults last. */
+/** A sequence of faults. `mayOverlap` accepts any number of active nodes. */
 export type ScenarioTrial = ScenarioFile['trials'][number];
 
-/** One step of a trial. A step with `fault` also has the parameters of that fault as keys. */
+/**
+ * One step of a trial. A step with `fault` also has the parameters of that fault as keys. `mayStop`
+ * accepts an outage from this step until the next recovery.
+ */
 export type ScenarioStep = ScenarioTrial['steps'][number];
 
 /** Returns the parameters of a step's fault. */

@@ -15,7 +15,7 @@ import { getConsoleLog, getQemuLog, getSocket, listSockets } from '../engine/fil
 import { createAgentShell } from '../engine/guest-agent.ts';
 import { createOperate, powerOff, powerOn } from '../engine/power.ts';
 import { isPoweredOn } from '../engine/processes.ts';
-import { readLab } from '../state/lab.ts';
+import { type FenceModel, type LabState, readLab } from '../state/lab.ts';
 import { createFenceDevice } from './fence-device.ts';
 import { createSuspendDetector } from './suspend-detector.ts';
 import { RECONNECT_INTERVAL_MS, startSwitch } from './switch.ts';
@@ -33,17 +33,33 @@ const operate = createOperate(lab, runLocally);
 const logError = (error: unknown): void =>
   appendToLog(getDaemonLog(lab), `${new Date().toISOString()} ${inspect(error)}\n`, MAX_LOG_BYTES);
 
-const isPowerCut = (node: string): boolean =>
-  readLab(lab.state.name).state.activeFaults.some(
-    ({ kind, machine }) => kind === 'power-off' && machine === node,
-  );
+/** The BMCs of the fault "shoot-out" are slower than an election of Pacemaker's DC on any host. */
+const SHOOT_OUT_MODEL: FenceModel = { type: 'bmc', delaySeconds: 10 };
+
+/** An unreadable state file must not stop the daemon, which also carries the network. */
+function readState(): LabState {
+  try {
+    return readLab(labName).state;
+  } catch (error) {
+    logError(error);
+    return lab.state;
+  }
+}
+
+function getModel(): FenceModel {
+  const { activeFaults, fenceDevice } = readState();
+  if (activeFaults.some(({ kind }) => kind === 'shoot-out')) return SHOOT_OUT_MODEL;
+  return fenceDevice ?? { type: 'ideal', delaySeconds: 0 };
+}
 
 const attachFencePort = createFenceDevice({
   nodes,
   isOn: (node) => isPoweredOn(lab, node),
   powerOff: (node) => powerOff(operate, node),
   powerOn: (node) => powerOn(lab, operate, node),
-  isPowerCut,
+  hasFault: (node, kind) =>
+    readState().activeFaults.some((fault) => fault.kind === kind && fault.machine === node),
+  getModel,
   logEvent: (event) => logFenceEvent(lab, event),
   logError,
 });

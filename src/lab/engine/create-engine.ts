@@ -3,6 +3,7 @@ import { forEachMachine } from '../../util/for-each-machine.ts';
 import { removeRunDir } from '../../util/private-dir.ts';
 import { sendSignal, terminateProcess } from '../../util/process.ts';
 import type { Runner } from '../../util/run.ts';
+import { countDiskErrors, injectDiskErrors } from '../qemu/disk-errors.ts';
 import { withCommandLog } from '../state/command-log.ts';
 import {
   findPendingRestore,
@@ -63,6 +64,14 @@ export function createEngine(lab: Lab, runner: Runner): Engine {
         }),
       );
     },
+    failDisk: (name, disk) =>
+      operate(name, 'fail a disk of', (machine) =>
+        machine.control((execute) => injectDiskErrors(execute, disk)),
+      ),
+    countDiskErrors: (name) =>
+      operate(name, 'count the disk errors of', async (machine) =>
+        machine.control(countDiskErrors),
+      ),
     async stopUntrackedMachines() {
       for (const pid of findQemuPids(lab)) sendSignal(pid, 'SIGCONT');
       const isUntracked = (name: string): boolean =>

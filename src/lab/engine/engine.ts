@@ -13,6 +13,8 @@ export interface FenceEvent {
   readonly machine: string;
   /** `reboot` means power off followed by power on. */
   readonly action: 'off' | 'on' | 'reboot';
+  /** Set if the ideal device has dropped a request of `machine` to fence `by`. */
+  readonly isRace?: true;
 }
 
 /** Formats a fence event, for example "node1 turned node2 off and on". */
@@ -80,6 +82,10 @@ export interface Engine {
    * @param devices The interfaces, such as "eth1". The default is all links of the machine.
    */
   setLink(machine: string, isUp: boolean, devices?: readonly string[]): Promise<void>;
+  /** Makes every request to a disk fail until the machine is off. Disk 0 is /dev/vda. */
+  failDisk(machine: string, disk: number): Promise<void>;
+  /** Returns how many requests to its disks have failed since a running machine was powered on. */
+  countDiskErrors(machine: string): Promise<number>;
   /**
    * Saves the disks and memory of all machines under a name, at the same instant. Running machines
    * resume afterwards, even if saving failed. If QEMU cannot save memory, only the disks are saved.

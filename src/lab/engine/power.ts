@@ -12,6 +12,7 @@ import { tryReadText } from '../../util/read-file.ts';
 import type { Runner } from '../../util/run.ts';
 import { waitFor } from '../../util/wait.ts';
 import { buildQemuCommand, type VmSpec } from '../qemu/command.ts';
+import { injectDiskErrors } from '../qemu/disk-errors.ts';
 import { detectQemuFeatures } from '../qemu/features.ts';
 import { type Execute, QmpError, type QmpServer, withQmp } from '../qemu/qmp.ts';
 import { logCommand } from '../state/command-log.ts';
@@ -198,23 +199,28 @@ export const powerOff = (operate: Operate, name: string): Promise<boolean> =>
   });
 
 /**
- * Boots a machine. Returns false if the machine was running or paused already. A new QEMU connects
- * all links, so those that a fault keeps unplugged are disconnected before the guest runs.
+ * Boots a machine. Returns false if the machine was running or paused already. A new QEMU has
+ * working links and disks, so the lasting faults are injected again before the guest runs.
  */
 export const powerOn = (lab: Lab, operate: Operate, name: string): Promise<boolean> =>
   operate(name, 'start', async (machine) => {
     if (machine.isOn()) return false;
-    const listUnplugged = (): string[] =>
-      readLab(lab.state.name)
-        .state.activeFaults.filter((fault) => fault.machine === name)
-        .flatMap(({ unpluggedDevices = [] }) => unpluggedDevices);
-    const startsPaused = listUnplugged().length > 0;
+    const listFaults = () =>
+      readLab(lab.state.name).state.activeFaults.filter(
+        (fault) =>
+          fault.machine === name &&
+          (fault.unpluggedDevices?.length || fault.failedDisk !== undefined),
+      );
+    const startsPaused = listFaults().length > 0;
     await machine.launch({ args: startsPaused ? ['-S'] : [] });
     if (startsPaused)
       await machine.control(async (execute) => {
-        // The fault may have ended while the machine was off.
-        for (const device of listUnplugged())
-          await execute('set_link', { name: device, up: false });
+        // A fault may have ended while the machine was off.
+        for (const { unpluggedDevices = [], failedDisk } of listFaults()) {
+          for (const device of unpluggedDevices)
+            await execute('set_link', { name: device, up: false });
+          if (failedDisk !== undefined) await injectDiskErrors(execute, failedDisk);
+        }
         await execute('cont');
       });
     return true;

@@ -56,7 +56,19 @@ const activeFaultSchema = z.object({
   repair: z.optional(z.array(z.object({ on: z.array(z.string()), run: z.string() }))),
   /** The interfaces that stay unplugged if the machine boots, as after fencing. */
   unpluggedDevices: z.optional(z.array(z.string())),
+  /** The disk that keeps failing if the machine boots. 0 is the system disk. */
+  failedDisk: z.optional(z.int()),
 });
+
+const fenceModelSchema = z.object({
+  /** "ideal" is one device that never lets two nodes fence each other. "bmc" is one for each node. */
+  type: z.enum(['ideal', 'bmc']),
+  /** The time from a request until the node loses power. */
+  delaySeconds: z.number(),
+});
+
+/** How a lab's fence device behaves. */
+export type FenceModel = z.infer<typeof fenceModelSchema>;
 
 /** Records that a checkpoint holds the learner's work while the VMs are used for something else. */
 const savedWorkSchema = z.object({
@@ -125,6 +137,8 @@ export const labStateSchema = z.object({
   /** Loopback ports for SSH, by machine name. */
   ports: z.record(z.string(), z.int()),
   purpose: purposeSchema,
+  /** The default is the ideal device without a delay. */
+  fenceDevice: z.optional(fenceModelSchema),
   /** Whether the machines have been created and set up completely. */
   complete: z.boolean(),
   /**

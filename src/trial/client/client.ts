@@ -23,8 +23,11 @@ export interface ClientLog {
 export interface Client {
   /** Also throws if the client has exited. */
   read(): Promise<ClientLog>;
-  /** Counts the acknowledged records that the service lacks. Also throws if it cannot read them. */
-  countLostRecords(): Promise<number>;
+  /**
+   * Returns the records that the service has, including duplicates. Also throws if it cannot.
+   * @param server The value of `$server`.
+   */
+  readRecords(server: string): Promise<number[]>;
   /** Stops the client, and deletes its log. */
   stop(): Promise<void>;
 }
@@ -37,10 +40,6 @@ export const buildInstallScript = ({ read, ...config }: ClientSpec, dir: string)
     config: JSON.stringify(config),
     read_script: read ?? `python3 -IS ${dir}/client.py read`,
   });
-
-/** Returns the script that prints "lost COUNT" for an installed client. */
-export const buildCountScript = (dir: string, logFile: string): string =>
-  loadShellScript('trial/client/scripts/count-lost-records.sh', { dir, log_file: logFile });
 
 /**
  * Starts a client on a VM, without waiting for a response.
@@ -85,12 +84,10 @@ export async function startClient(
         now: Number(time) + clockOffset,
       };
     },
-    async countLostRecords() {
-      const output = await runScript(
-        'read back the records of',
-        buildCountScript(dir, `${dir}/log`),
-      );
-      return Number(output.replace('lost ', ''));
+    async readRecords(server) {
+      const script = loadShellScript('trial/client/scripts/read-records.sh', { dir, server });
+      const action = `read back the records ${server ? `from ${server} with` : 'of'}`;
+      return ((await runScript(action, script)).match(/\d+/g) ?? []).map(Number);
     },
     async stop() {
       await runScript('stop', `systemctl stop ${unit}; rm -rf ${dir}`);

@@ -11,6 +11,9 @@ export interface Sample {
   /** The time since the previous request of the same connection ended. */
   readonly seconds: number;
   readonly connection: Connection;
+  readonly record: number;
+  /** The value of `$server`, or "". */
+  readonly server: string;
   readonly error: string;
 }
 
@@ -26,12 +29,14 @@ export interface Gap {
 
 /** Parses the output of scripts/client.py, and skips damaged lines. */
 export const parseSamples = (log: string): Sample[] =>
-  [...log.matchAll(/^(\S+) (ok|failed) \d+ ([\d.]+) (new|long-lived) ?(.*)$/gm)]
-    .map(([, time = '', result, seconds, connection, error = '']) => ({
+  [...log.matchAll(/^(\S+) (ok|failed) (\d+) ([\d.]+) (new|long-lived)(?:@(\S+))? ?(.*)$/gm)]
+    .map(([, time = '', result, record, seconds, connection, server = '', error = '']) => ({
       at: Date.parse(time) / 1000,
       isOk: result === 'ok',
       seconds: Number(seconds),
       connection: connection as Connection,
+      record: Number(record),
+      server,
       error,
     }))
     .filter(({ at }) => !Number.isNaN(at));

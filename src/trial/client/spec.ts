@@ -17,6 +17,13 @@ export interface ClientSpec {
   readonly lateSeconds: number;
   /** A command that prints all stored records, one per line. */
   readonly read?: string | undefined;
+  /** The values of `$server`. A connection moves to the next one when a request fails. */
+  readonly servers?: readonly string[] | undefined;
+  /** The time after which a command is killed and counts as failed. The default is no limit. */
+  readonly timeoutSeconds?: number | undefined;
+  /** The method and the body of an HTTP request. The default is GET, or POST with a body. */
+  readonly method?: string | undefined;
+  readonly body?: string | undefined;
   /** A text that an HTTP response must contain. */
   readonly contains?: string | undefined;
   readonly mountOptions?: string | undefined;
@@ -25,3 +32,7 @@ export interface ClientSpec {
 /** Returns whether a client stores records that halab can read back. */
 export const storesRecords = ({ kind, read }: ClientSpec): boolean =>
   read !== undefined || kind === 'nfs' || kind === 'postgresql';
+
+/** Lists the servers from which the records are read back. "" stands for a single read. */
+export const listReadServers = ({ read, target, servers }: ClientSpec): readonly string[] =>
+  servers && /\$\{?server\b/.test(read ?? target) ? servers : [''];

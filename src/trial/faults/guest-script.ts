@@ -16,6 +16,10 @@ export interface GuestScripts {
    * it to systemd-run, which would expand `${name}` itself, so write variables as `"$name"`.
    */
   readonly revert: string;
+  /** Set if a reboot would end the fault. Unless the fault expires, each boot then injects it. */
+  readonly repeatsAtBoot?: true;
+  /** A script that succeeds if the fault has had an effect, and the sentence for the other case. */
+  readonly effect?: { readonly test: string; readonly missing: string };
 }
 
 /** The values that a guest script receives as shell variables. */
@@ -30,12 +34,9 @@ const formatVariables = ({ devices, parameters }: ScriptInputs): string =>
     .map(([name, value]) => `${name}=${shellQuote(value)}`)
     .join(' ');
 
-/**
- * Returns the name of the transient systemd unit that reverts a fault when the fault's duration has
- * elapsed.
- */
-const getTimerUnit = (kind: string, { parameters: { link } }: ScriptInputs): string =>
-  `halab-undo-${kind}${link === undefined ? '' : `_${link}`}`;
+/** Returns a name that distinguishes a fault from the others on its machine. */
+const getFaultId = (kind: string, { parameters: { link, port = link } }: ScriptInputs): string =>
+  port === undefined ? kind : `${kind}_${port}`;
 
 /**
  * Builds the shell script that injects a fault. If the fault has a duration, the script first
@@ -43,28 +44,41 @@ const getTimerUnit = (kind: string, { parameters: { link } }: ScriptInputs): str
  */
 export function buildInjectScript(
   kind: string,
-  { buildInject, revert }: GuestScripts,
+  { buildInject, revert, repeatsAtBoot }: GuestScripts,
   inputs: ScriptInputs,
   durationSeconds: number | null,
 ): string {
-  const arm =
-    durationSeconds === null
-      ? ''
-      : loadShellScript('trial/faults/scripts/arm-timer.sh', {
-          timer_unit: getTimerUnit(kind, inputs),
-          duration_seconds: durationSeconds,
-          revert_script: `${formatVariables(inputs)}; ${revert}`,
-        });
-  return `${formatVariables(inputs)}\n${arm}set -e\n${buildInject()}\n`;
+  const [id, variables] = [getFaultId(kind, inputs), formatVariables(inputs)];
+  const inject = `set -e\n${buildInject()}\n`;
+  if (durationSeconds !== null) {
+    const arm = loadShellScript('trial/faults/scripts/arm-timer.sh', {
+      timer_unit: `halab-undo-${id}`,
+      duration_seconds: durationSeconds,
+      revert_script: `${variables}; ${revert}`,
+    });
+    return `${variables}\n${arm}${inject}`;
+  }
+  const script = `${variables}\n${inject}`;
+  const unit = `halab-fault-${id}`;
+  return repeatsAtBoot
+    ? script + loadShellScript('trial/faults/scripts/repeat-at-boot.sh', { unit, script })
+    : script;
 }
 
-/** Builds the script that reverts a fault and cancels its expiry timer. */
-export const buildRevertScript = (
+/** Builds the script that reverts a fault, and cancels its expiry timer or its unit. */
+export function buildRevertScript(
   kind: string,
-  { revert }: GuestScripts,
+  { revert, repeatsAtBoot }: GuestScripts,
   inputs: ScriptInputs,
-): string =>
-  `${formatVariables(inputs)}\n${revert}\nsystemctl stop ${getTimerUnit(kind, inputs)}.timer 2>/dev/null || true\n`;
+): string {
+  const id = getFaultId(kind, inputs);
+  const script = `/var/lib/halab/halab-fault-${id}`;
+  // A power cut must not bring the script back.
+  const disarm = repeatsAtBoot
+    ? `if [ -e ${script} ]; then : > ${script}; sync ${script}; fi\n`
+    : '';
+  return `${formatVariables(inputs)}\n${disarm}${revert}\nsystemctl stop halab-undo-${id}.timer 2>/dev/null || true\n`;
+}
 
 /**
  * Runs a shell script as root in the VM that a fault targets.
@@ -100,9 +114,17 @@ export const createGuestInjector =
 export const defineGuestFault = (
   kind: string,
   scripts: GuestScripts,
-): Pick<FaultKind, 'inject' | 'revert' | 'expiresInGuest'> => ({
+): Pick<FaultKind, 'inject' | 'revert' | 'expiresInGuest' | 'findMissingEffect'> => ({
   expiresInGuest: true,
   inject: createGuestInjector(kind, scripts),
   // The cluster may have fenced the VM, so the script must wait until the VM is reachable.
   revert: (fault) => fault.waitForRecovery([], buildRevertScript(kind, scripts, fault)),
+  async findMissingEffect(fault) {
+    if (scripts.effect === undefined) return null;
+    // A reboot erases the evidence, but a machine that goes down has felt the fault.
+    const hasRebooted = `[ -e /run/halab-fault-${getFaultId(kind, fault)} ]`;
+    const script = `${formatVariables(fault)}\n${hasRebooted} && exit\n${scripts.effect.test}`;
+    const { reached, exitCode } = await fault.shell.runAsRoot(fault.machine, script);
+    return reached && exitCode !== 0 ? scripts.effect.missing : null;
+  },
 });

@@ -37,7 +37,10 @@ export interface FaultContext {
   /** The interfaces in the guest on which a network fault acts. */
   readonly devices: readonly string[];
   /** The hypervisor operations that a fault may use. */
-  readonly engine: Pick<Engine, 'prepare' | 'start' | 'powerOff' | 'pause' | 'setLink'>;
+  readonly engine: Pick<
+    Engine,
+    'prepare' | 'start' | 'powerOff' | 'pause' | 'setLink' | 'failDisk' | 'countDiskErrors'
+  >;
   readonly shell: Shell;
   observe(): Promise<ClusterState>;
   /**
@@ -94,6 +97,11 @@ export interface FaultKind {
    * @throws HalabError on failure.
    */
   readonly revert: (fault: FaultContext) => Promise<void>;
+  /**
+   * Says why the active fault has had no effect on its running machine, or returns null. A kind
+   * needs this if its injection can succeed without disturbing anything.
+   */
+  readonly findMissingEffect?: (fault: FaultContext) => Promise<string | null>;
   /**
    * The possible effects of the fault, most likely first. Empty if it has no immediately visible
    * effect.

@@ -8,4 +8,5 @@ export const buildNetemScripts = (options: string): GuestScripts => ({
   buildInject: () =>
     `for device in $devices; do tc qdisc replace dev "$device" root netem ${options}; done`,
   revert: 'for device in $devices; do tc qdisc del dev "$device" root 2>/dev/null || true; done',
+  repeatsAtBoot: true,
 });

@@ -59,18 +59,19 @@ export async function addFault(
   const { lab, shell, observe } = cluster;
   const kind = getFaultKind(name);
   const target = { labName: lab.state.name, machine, shell, observe };
+  const parameters = (await kind.prepare?.(target, requested)) ?? requested;
   const fault: ActiveFault = {
     kind: name,
     machine,
-    parameters: (await kind.prepare?.(target, requested)) ?? requested,
+    parameters,
     since: new Date().toISOString(),
     until: null,
     units: [],
     timer: null,
     timerStarted: null,
     drill: null,
-    unpluggedDevices:
-      name === 'unplug' ? selectDevices(lab.machines, { machine, parameters: requested }) : [],
+    unpluggedDevices: name === 'unplug' ? selectDevices(lab.machines, { machine, parameters }) : [],
+    ...(name === 'fail-disk' && { failedDisk: Number(parameters.disk) }),
   };
   updateLab(lab, { activeFaults: [...listFaults(cluster), fault] });
   onRecorded(fault);
@@ -79,6 +80,20 @@ export async function addFault(
 
 const isOff = async ({ engine }: Cluster, machine: string): Promise<boolean> =>
   (await engine.getStates())[machine] === 'off';
+
+/**
+ * Returns a sentence about the first of some faults that has had no effect, or null.
+ * @throws HalabError if a VM cannot be controlled.
+ */
+export async function findMissingEffect(cluster: Cluster, faults: readonly ActiveFault[]) {
+  const power = await cluster.engine.getStates();
+  for (const fault of faults.filter(({ machine }) => power[machine] === 'running')) {
+    const { kind, machine } = fault;
+    const reason = await getFaultKind(kind).findMissingEffect?.(createContext(cluster, fault));
+    if (reason) return `The fault "${kind}" on ${machine} has had no effect. ${reason}`;
+  }
+  return null;
+}
 
 /**
  * Ends the faults of a machine, and waits until the machine runs commands or is off.

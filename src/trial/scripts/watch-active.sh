@@ -6,16 +6,23 @@
 #   command  a command that succeeds on the active node, if address is empty
 : "${address?}" "${command?}"
 
-is_active() {
-  if [ -z "$address" ]; then
-    (eval "$command") &> /dev/null < /dev/null
-  else
-    [[ $(< /proc/net/fib_trie) =~ " $address"[[:space:]]+"/32 host LOCAL" ]]
-  fi
-}
+# Reading from a pipe waits without starting a process, which is slow under emulation.
+exec {pipe}<> <(:)
+# Each command gets a process group, so that a timeout can kill all of it.
+set -m
 
-# Reading from a silent pipe waits without starting a process, which is slow under emulation.
-exec {silent}<> <(:)
+is_active() {
+  if [ -n "$address" ]; then
+    [[ $(< /proc/net/fib_trie) =~ " $address"[[:space:]]+"/32 host LOCAL" ]]
+    return
+  fi
+  { (eval "$command"); echo $? >&"$pipe"; } &> /dev/null < /dev/null &
+  # A frozen service leaves the command waiting, and is not active.
+  read -r -t 5 -u "$pipe" status || { kill -KILL -- "-$!"; status=1; }
+  wait $!
+  return "$status"
+} 2> /dev/null
+
 while if is_active; then echo yes; else echo no; fi; do
-  read -r -t 1 -u "$silent" _
+  read -r -t 1 -u "$pipe" _
 done

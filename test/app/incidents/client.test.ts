@@ -3,8 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { CLIENT_LOG, parseOutages } from '../../../src/app/incidents/client.ts';
-import { buildCountScript } from '../../../src/trial/client/client.ts';
+import { CLIENT_LOG, loadCountScript, parseOutages } from '../../../src/app/incidents/client.ts';
 import { loadShellScript } from '../../../src/util/shell-script.ts';
 
 describe('parseOutages', () => {
@@ -78,14 +77,14 @@ describe.skipIf(process.platform !== 'linux')('the scripts', () => {
     ['the service has no records', log, 'true', 2],
     ['no record was acknowledged', 'T failed 2 2\n', 'echo 2', 0],
   ])('counts the lost records if %s', (_, clientLog, read, lost) => {
-    expect(run(buildCountScript('.', 'log'), clientLog, read)).toMatchObject({
+    expect(run(loadCountScript('.', 'log'), clientLog, read)).toMatchObject({
       status: 0,
       stdout: `lost ${lost}\n`,
     });
   });
 
   it('prints no count if the records cannot be read', () => {
-    expect(run(buildCountScript('.', 'log'), log, 'seq 3; false')).toMatchObject({
+    expect(run(loadCountScript('.', 'log'), log, 'seq 3; false')).toMatchObject({
       status: 1,
       stdout: '',
     });

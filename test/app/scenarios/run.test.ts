@@ -8,6 +8,7 @@ import { startPlayground } from '../../../src/app/scenarios/lab.ts';
 import { readReport } from '../../../src/app/scenarios/reports/files.ts';
 import { getExitCode, type Report } from '../../../src/app/scenarios/reports/report.ts';
 import { type RunOptions, runScenario } from '../../../src/app/scenarios/run.ts';
+import * as trialRunner from '../../../src/app/scenarios/trial.ts';
 import { REPORT_FILES } from '../../../src/course/scenario/files.ts';
 import { loadScenario, type Scenario } from '../../../src/course/scenario/load.ts';
 import { selectTrials } from '../../../src/course/scenario/plan.ts';
@@ -20,7 +21,13 @@ import { HalabError } from '../../../src/util/errors.ts';
 import { onAbort } from '../../../src/util/interruption.ts';
 import { getHalabHome } from '../../../src/util/paths.ts';
 import { removeRunDir } from '../../../src/util/private-dir.ts';
-import { answerLogRead, formatSample } from '../../fixtures/client-log.ts';
+import {
+  answerLogRead,
+  formatRecords,
+  formatSample,
+  isRecordRead,
+} from '../../fixtures/client-log.ts';
+import { unreachable } from '../../support/in-memory-lab.ts';
 import { world } from '../../support/shop-mocks.ts';
 import { createImageLab, type ImageLab } from '../images/in-memory-images.ts';
 
@@ -41,27 +48,63 @@ let cluster: {
   lostWrites: number;
   failing?: string;
   controllerLog?: string;
+  isAlwaysServed?: boolean;
+  /** What the cluster does after a firewall has dropped its packets for `reactionSeconds`. */
+  reaction?: 'split' | 'stop' | 'fail over' | 'fence' | 'send nothing';
+  reactionSeconds?: number;
+  /** For how many reads node2 lacks the first record. */
+  laggingReads?: number;
 };
+
+function fence(by: string, machine: string): void {
+  memory.fenceEvents.push({ at: new Date(Date.now()).toISOString(), by, machine, action: 'off' });
+}
 
 /** Simulates a pair in which the standby takes over some time after the active node has stopped. */
 function createSimulatedShell(shell: Shell): Shell {
   const watchers = new Map<string, (line: string) => void>();
   let [log, active, downSeconds, hasFailed] = ['', 'node1', 0, false];
+  let blockedMs: number | null = null;
   const advance = (): void => {
+    const hasNoticed =
+      Date.now() - (blockedMs ?? Infinity) >= (cluster.reactionSeconds ?? 0) * 1000;
+    const reaction = hasNoticed && cluster.reaction;
+    if (reaction === 'fail over') active = 'node2';
+    if (reaction === 'fence' && memory.fenceEvents.length < 2) fence('node2', 'node1');
     downSeconds = memory.power[active] === 'running' ? 0 : downSeconds + 2;
     hasFailed ||= downSeconds > 0;
     if (downSeconds >= cluster.takeoverSeconds)
       [active, downSeconds] = [active === 'node1' ? 'node2' : 'node1', -1];
-    log += formatSample(Date.now() / 1000, downSeconds === 0 && cluster.failing !== 'client', 0.5);
+    const isServed = downSeconds === 0 && cluster.failing !== 'client' && reaction !== 'stop';
+    log += formatSample(Date.now() / 1000, isServed || cluster.isAlwaysServed === true, 0.5);
     for (const [node, report] of watchers)
-      if (memory.power[node] !== 'paused') report(node === active ? 'yes' : 'no');
+      if (memory.power[node] !== 'paused')
+        report(node === active || reaction === 'split' ? 'yes' : 'no');
+  };
+  const readRecords = (script: string): string => {
+    const isLagging = hasFailed && script.includes("server='node2'") && !!cluster.laggingReads;
+    if (isLagging) cluster.laggingReads = (cluster.laggingReads ?? 0) - 1;
+    return formatRecords(log, hasFailed ? cluster.lostWrites + Number(isLagging) : 0);
+  };
+  const hasScriptFailed = (script: string): boolean => {
+    if (isRecordRead(script)) return hasFailed && !cluster.rejoins && cluster.failing === 'read';
+    if (script.includes('packets [1-9]')) return cluster.reaction === 'send nothing';
+    return cluster.failing !== undefined && script.endsWith(cluster.failing);
   };
   const getOutput = (script: string): string => {
     if (script.includes('runtime_seconds')) [log, active, hasFailed] = ['', 'node1', false];
+    if (script.includes('nft -f -')) blockedMs = Date.now();
+    if (script.includes('nft delete')) blockedMs = null;
+    if (script.endsWith('repair-the-cluster')) cluster.rejoins = true;
+    if (script.endsWith('move-the-service')) {
+      active = active === 'node1' ? 'node2' : 'node1';
+      world.sleptMs += 1000;
+    }
+    if (script.startsWith('dpkg-query')) return 'keepalived\t1:2.3.3-1\n';
     if (script.includes('--identifier=pacemaker-controld')) return cluster.controllerLog ?? '';
     if (script.includes('journalctl --since')) return '\u001b[31mEntering FAULT STATE\n';
     if (script.includes('offset_bytes')) advance();
-    if (script.includes('"lost COUNT"')) return `lost ${hasFailed ? cluster.lostWrites : 0}`;
+    if (isRecordRead(script)) return readRecords(script);
     if (script.includes('is-replicating') && cluster.failing === 'healthy') return 'It lags.';
     if (script.includes('healthy=') && hasFailed && !cluster.rejoins)
       return 'keepalived is <b>inactive</b>.';
@@ -77,7 +120,7 @@ function createSimulatedShell(shell: Shell): Shell {
         watchers.delete(machine);
       }
       const result = await shell.runAsRoot(machine, script);
-      if (cluster.failing && script.endsWith(cluster.failing)) return { ...result, exitCode: 1 };
+      if (hasScriptFailed(script)) return { ...result, exitCode: 1 };
       return { ...result, stdout: result.stdout || getOutput(script) };
     },
   };
@@ -95,7 +138,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   vi.restoreAllMocks();
-  for (const name of ['scenario', 'playground']) removeRunDir(getRunDir(getLabDir(name)));
+  for (const name of ['scenario', 'playground', 'repeat']) removeRunDir(getRunDir(getLabDir(name)));
   memory.remove();
 });
 
@@ -123,6 +166,8 @@ const run = (ids: string[], overrides?: Partial<RunOptions>) =>
   runScenario(scenario, createOptions(ids, overrides));
 const countCalls = (text: string): number =>
   memory.calls.filter((call) => call.includes(text)).length;
+/** Leaves out the power cut with which each command checks its client. */
+const countPowerCuts = (commandCount = 1): number => countCalls('power off node1') - commandCount;
 const summarize = (report: Report | null) =>
   report?.results.map(({ trial, status, findings }) =>
     [trial.id, status, ...findings.map(({ kind }) => kind)].join(' '),
@@ -136,6 +181,7 @@ it('passes a working pair, follows the active node, and deletes the lab', async 
     'power-failure passed',
   ]);
   expect(memory.calls.filter((call) => /^(power off|start) /.test(call))).toEqual([
+    ...['power off node1', 'power off node2'],
     ...['power off node1', 'start node1', 'power off node2', 'start node2'],
     ...['power off node1', 'power off node2', 'start node2', 'start node1'],
   ]);
@@ -143,18 +189,125 @@ it('passes a working pair, follows the active node, and deletes the lab', async 
   expect([getExitCode(report), labExists('scenario')]).toEqual([0, false]);
 });
 
-const runSteps = (steps: ScenarioStep[], topology = defaultTopology) => {
-  const trials = [{ id: 'custom', title: 'Custom', mayStop: false, steps }];
-  return runScenario({ ...scenario, topology, trials }, createOptions([], { trials }));
+const runSteps = (steps: ScenarioStep[], others: Partial<Scenario> = {}) => {
+  const trials = [{ id: 'custom', title: 'Custom', steps }];
+  return runScenario({ ...scenario, ...others, trials }, createOptions([], { trials }));
 };
+const listEvents = ({ results }: Report) =>
+  results[0]?.measurements?.events.map(({ text }) => text);
+
+it('runs no trial if the client is served while all nodes are off', async () => {
+  cluster.isAlwaysServed = true;
+  const message = 'The client is served although all nodes are off, so no trial can fail.';
+  await expect(run(['power-failure'])).rejects.toMatchObject({ exitCode: 3, message });
+  expect(summarize(readReport(getOutputDir()))).toEqual([]);
+  expect(readOutput('junit.xml')).toContain(`<failure message="${message}`);
+});
+
+const staleStandby: ScenarioStep[] = [
+  { fault: 'block-replication', on: 'active' },
+  { fault: 'power-off', on: 'first-active', mayStop: true },
+];
+
+it('holds a fault beyond holdSeconds, until the cluster splits', { tags: 'slow' }, async () => {
+  Object.assign(cluster, { reaction: 'split', reactionSeconds: 32 });
+  const timing = { holdSeconds: 30, expect: { ...scenario.expect, maxOutageSeconds: 75 } };
+  expect(summarize(await runSteps(staleStandby.slice(0, 1), timing))).toEqual([
+    'custom failed two-active',
+  ]);
+});
+
+it.each([
+  [{ takeoverSeconds: 999 }, 'custom passed'],
+  [{ reaction: 'stop' }, 'custom failed outage'],
+])(
+  'lets only the second fault stop a cluster with %o',
+  { tags: 'slow' },
+  async (flaw, expected) => {
+    Object.assign(cluster, flaw);
+    expect(summarize(await runSteps(staleStandby))).toEqual([expected]);
+  },
+);
+
+it('powers off the node that was active first, even after a failover', async () => {
+  cluster.reaction = 'fail over';
+  expect(listEvents(await runSteps(staleStandby))).toEqual([
+    'block-replication on node1',
+    'power-off on node1',
+    'end of the fault on node1',
+  ]);
+});
+
+it('reports an error if a rule has dropped no packet, and ends the fault', async () => {
+  cluster.reaction = 'send nothing';
+  expect(summarize(await runSteps(staleStandby))).toEqual(['custom error']);
+  expect(readOutput('summary.md')).toContain('"block-replication" on node1 has had no effect');
+  expect([countPowerCuts(), countCalls('nft delete')]).toEqual([0, 1]);
+});
+
+it('reports the second fencing after one fault', { tags: 'slow' }, async () => {
+  cluster.reaction = 'fence';
+  const { results } = await runSteps([{ fault: 'partition', on: 'active' }]);
+  expect(results[0]?.findings).toMatchObject([
+    { kind: 'fencing', message: expect.stringMatching(/: node2 turned node1 off at [\d.]+ s\.$/) },
+  ]);
+});
+
+it.each([
+  ['move-the-service', 'custom passed'],
+  ['true', 'custom error'],
+])('evaluates the switchover "%s" as "%s"', { tags: 'slow' }, async (command, expected) => {
+  const move: ScenarioStep = { run: command, on: 'active', movesService: true };
+  expect(summarize(await runSteps([move, { revert: 'all' }, move]))).toEqual([expected]);
+});
+
+it.each([
+  [2, 'custom passed'],
+  [999, 'custom failed inconsistent-data'],
+])('evaluates a server that lags for %i reads', { tags: 'slow' }, async (reads, expected) => {
+  cluster.laggingReads = reads;
+  const client = { ...scenario.client, read: 'list $server', servers: ['node1', 'node2'] };
+  const report = await runSteps([{ fault: 'power-off', on: 'active' }], { client });
+  expect(summarize(report)).toEqual([expected]);
+});
+
+it.each([
+  ['no repair', [], 'custom error no-recovery'],
+  ['a repair', [{ on: 'node1', run: 'repair-the-cluster' }], 'custom known limit no-recovery'],
+  ['a repair that cannot run', [{ on: 'node1', run: 'hang-up' }], 'custom error no-recovery'],
+])(
+  'evaluates an accepted stop that hides the records, with %s',
+  { tags: 'slow' },
+  async (_, repair, expected) => {
+    Object.assign(cluster, { rejoins: false, failing: 'read' });
+    const { respond } = memory;
+    memory.respond = (machine, script) =>
+      script.endsWith('hang-up') ? unreachable : respond(machine, script);
+    const report = await runSteps([{ fault: 'power-off', on: 'active' }], {
+      repair,
+      limits: [{ trials: ['custom'], findings: ['no-recovery'], reason: 'It needs help.' }],
+      expect: { ...scenario.expect, maxRecoverySeconds: 30 },
+    });
+    expect(summarize(report)).toEqual([expected]);
+  },
+);
+
+it('expands the variables of a machine in the set-up and in a step', async () => {
+  const setup = [{ on: 'nodes', run: 'join {{ip}}' }];
+  await runSteps([{ run: 'leave {{hostname}} {{ip}}', on: 'standby', seconds: 0 }], { setup });
+  const commands = ['join 192.168.56.11', 'join 192.168.56.12', 'leave node2 192.168.56.12'];
+  expect(commands.map(countCalls)).toEqual([1, 1, 1]);
+});
 
 it('prefers a standby node without a fault, except in a revert', async () => {
+  // The client runs on the third node, and would lose power with it.
+  vi.spyOn(trialRunner, 'verifyClientFails').mockResolvedValue(undefined);
   const machines = defaultTopology.machines.map((spec) => ({ ...spec, role: 'node' as const }));
   const report = await runSteps(
     [{ fault: 'power-off', on: 'active' }, { run: 'date', on: 'standby' }, { revert: 'standby' }],
-    { ...defaultTopology, machines },
+    { topology: { ...defaultTopology, machines } },
   );
-  expect(report.results[0]?.measurements?.events.map(({ text }) => text)).toEqual([
+  expect(listEvents(report)).toEqual([
     'power-off on node1',
     'command of step 2 on storage',
     'end of the fault on node1',
@@ -181,18 +334,42 @@ it('injects no fault while "healthy" fails after a restore', async () => {
   };
   const report = await runScenario({ ...scenario, healthy: 'is-replicating' }, options);
   expect(summarize(report)).toEqual(['control passed', 'power-off-active error']);
-  expect(countCalls('power off node1')).toBe(0);
+  expect(countPowerCuts()).toBe(0);
 });
 
-it('keeps the journals of a failed trial until it passes, even without its VMs', {
-  tags: 'slow',
-}, async () => {
+it('keeps the journals of a failed trial, even without its VMs', { tags: 'slow' }, async () => {
   cluster.rejoins = false;
   await run(['power-off-active'], { keep: false });
   expect(readOutput('journals/power-off-active/node2.log')).toBe('Entering FAULT STATE\n');
-  cluster.rejoins = true;
+  expect(labExists('scenario')).toBe(false);
+});
+
+it('keeps a failure, its requests, its journals and its VMs if a repeat passes', async () => {
+  cluster.lostWrites = 2;
   await run(['power-off-active']);
-  expect(readdirSync(join(getOutputDir(), 'journals'))).toEqual([]);
+  cluster.lostWrites = 0;
+  const report = await run(['power-off-active'], { labName: 'repeat', keep: false });
+  expect(summarize(report)).toEqual([
+    'power-off-active failed lost-writes',
+    'power-off-active passed',
+  ]);
+  expect(getExitCode(report)).toBe(1);
+  expect(readOutput('summary.md')).toContain('| power-off-active | failed in 1 of 2 |');
+  expect(readOutput('summary.md')).toContain('checkpoint restore trial-power-off-active');
+  expect(['scenario', 'repeat'].map(labExists)).toEqual([true, false]);
+  expect(readdirSync(join(getOutputDir(), 'journals'))).toEqual(['power-off-active']);
+  expect(readOutput('journals/power-off-active/node1.log')).toBe('Entering FAULT STATE\n');
+  expect(readOutput('journals/power-off-active/requests.txt')).toMatch(
+    /^(-?[\d.]+ LOST \d{13} new\n){2}(\S+ ok \d{13} new\n)*\S+ failed \d{13} new refused\n/,
+  );
+});
+
+it('drops the results of an image that another command has rebuilt', { tags: 'slow' }, async () => {
+  await run(['pause-active']);
+  await startPlayground(scenario, createOptions([], { labName: 'playground', rebuild: true }));
+  const report = await run(['control']);
+  expect(summarize(report)).toEqual(['control passed']);
+  expect(report.image?.packages).toEqual(['keepalived=1:2.3.3-1']);
 });
 
 it('names the cause if a node has not recovered because it booted too fast', {
@@ -233,6 +410,7 @@ it('is inconclusive if the host is overloaded only during a failed recovery', {
   expect(summarize(await run(['power-off-active']))).toEqual([
     'power-off-active inconclusive no-recovery',
   ]);
+  expect([...memory.checkpoints.keys()]).toEqual(['trial-power-off-active']);
 });
 
 it.each([
@@ -272,7 +450,7 @@ it('keeps the finished trials after Ctrl-C, and continues with the others', asyn
   expect(summarize(readReport(getOutputDir()))).toEqual(['power-off-active passed']);
   expect(labExists('scenario')).toBe(false);
   expect((await run(ids)).results).toHaveLength(2);
-  expect(countCalls('power off node1')).toBe(1);
+  expect(countPowerCuts(2)).toBe(1);
 });
 
 it('keeps the results of other trials until the conditions change', { tags: 'slow' }, async () => {

@@ -12,3 +12,12 @@ it('explains a failback that is shorter than the failover before it', () => {
     /Outage at 0\.3 s, for 4\.6 s.*lb2 +Keepalived.*Outage at 105\.5 s, for 2\.8 s.*lb1 +Keepalived/s,
   );
 });
+
+it.each([
+  ['scenario', 'Delete the VMs of the failed trials: halab --lab scenario destroy'],
+  ['repeat', 'halab has deleted the VMs.'],
+])('names the assumed hardware, and says what remains of the lab "%s"', (labName, text) => {
+  const output = renderReport(report, { page: 'report.html', labName });
+  expect(output).toContain(report.hardware);
+  expect(output).toContain(text);
+});

@@ -35,7 +35,7 @@ const listIds = (trials: readonly { id: string }[]) => trials.map(({ id }) => id
 
 it.each([
   ...listBuiltInScenarios(),
-  ...['balancer', 'pacemaker'].map((name) => `test/e2e/scenarios/${name}.yaml`),
+  ...['balancer', 'etcd', 'pacemaker', 'pair'].map((name) => `test/e2e/scenarios/${name}.yaml`),
 ])('loads %s', (source) => {
   expect(loadScenario(source).trials.length).toBeGreaterThanOrEqual(12);
 });
@@ -55,7 +55,7 @@ it('lists each misspelt key once, in the order of the lines', () => {
 });
 
 it.each([
-  ['service:', 'servce:', '16:1: unknown key "servce"'],
+  ['services:', 'servces:', '16:1: unknown key "servces"'],
   ['on: nodes', 'on: lb-prod-03', '13:11: '],
   ['name: lb-prod-01', 'name: lb_1', '7:15: '],
   ['name: lb-prod-01', 'name: standby', '7:15: the name "standby" is reserved'],
@@ -67,7 +67,15 @@ it.each([
   ['{ http:', '{ read: ls, http:', '14:17: '],
   ['{ http:', '{ write: ls, http:', '14:9: '],
   [/$/, 'from: { course: load-balancing, lessons: [vrp] }', '18:43: unknown name "vrp"'],
-  [/$/, 'defaultPlan: false', '18:14: without the default plan'],
+  [/$/, 'defaultPlan: false', '18:14: the file leaves no trial to run'],
+  [/$/, 'skip: ["*"]', '18:7: the file leaves no trial to run'],
+  [/$/, 'skip: [nope]', '18:8: unknown name "nope"'],
+  ['{ http:', '{ servers: nodes, http:', '14:20: client.servers: neither the requests'],
+  ['http://{{vip}}', 'http://$server', '14:17: client.http: $server needs the key "servers"'],
+  ['{ http:', '{ timeoutSeconds: 1, http:', '14:27: client.timeoutSeconds: '],
+  ['address: "{{vip}}"', 'count: 3', '15:18: expected 2, or fewer'],
+  ['{ unit: apache2 }', '{ unit: a }, { unit: b }, { unit: B }', '16:11: expected services with'],
+  ['{ from:', '{ content: a, from:', '11:5: files[0]: expected exactly one of'],
   [
     /$/,
     'limits: [{ trials: [nope], findings: [outage], reason: x }]',
@@ -79,6 +87,40 @@ it.each([
   [/$/, withStep('{ fault: hang }'), '19:36: '],
 ])('reports the position after replacing %s with %s', (before, after, expected) => {
   expect(() => loadWith(before, after)).toThrow(matchError(`pair.yaml:${expected}`));
+});
+
+it.runIf(process.platform !== 'darwin').each([
+  [/http: ".*"/, 'write: "if then ("', '14:18: invalid shell script'],
+  [/$/, 'healthy: "echo \'"', '18:10: invalid shell script'],
+  [/$/, 'repair: [{ on: nodes, run: done }]', '18:28: invalid shell script'],
+  ['run: systemctl', 'run: fi; systemctl', '13:23: invalid shell script'],
+  ['setup:', 'setup:\n  - { host: "ping {{ip}}", inputs: [] }', '13:13: only a VM has an {{ip}}'],
+])('reports a command after replacing %s with %s', (before, after, expected) => {
+  expect(() => loadWith(before, after)).toThrow(matchError(`pair.yaml:${expected}`));
+});
+
+it('fails a write whose pipeline has failed', () => {
+  const { client } = loadWith(/http: ".*"/, 'write: "false | cat"');
+  expect(spawnSync('bash', { input: client.target }).status).toBe(1);
+});
+
+it('gives a command a timeout, and resolves its servers', () => {
+  expect(loadWith(/http: ".*"/, 'write: add $server, servers: nodes').client).toMatchObject({
+    servers: ['lb-prod-01', 'lb-prod-02'],
+    timeoutSeconds: 5,
+  });
+});
+
+it.each([
+  ['client:', 'client:', 3, true],
+  ['http: "http://{{vip}}/"', 'nfs: "{{vip}}:/srv"', 0, false],
+  ['maxOutageSeconds', 'maxOverlapSeconds: 9, maxOutageSeconds', 9, false],
+])('after replacing %s with %s, tolerates an overlap of %i s', (before, after, seconds, isFree) => {
+  const scenario = loadWith(before, after);
+  expect(scenario.expect.maxOverlapSeconds).toBe(seconds);
+  expect(listIds(scenario.trials.filter(({ mayOverlap }) => mayOverlap))).toEqual(
+    isFree ? ['partition-active'] : [],
+  );
 });
 
 it('fails a write or a read of which only the last command succeeds', () => {
@@ -96,6 +138,14 @@ describe('files', () => {
     expect(listContents(loadScenario(file))).toEqual([
       'lb-prod-01 192.168.56.11 192.168.56.12',
       'lb-prod-02 192.168.56.12 192.168.56.12',
+    ]);
+  });
+
+  it('expands variables in an inline file', () => {
+    const scenario = loadWith('from: keepalived.conf', 'content: "{{hostname}} {{ip}} {{vip}}"');
+    expect(listContents(scenario)).toEqual([
+      'lb-prod-01 192.168.56.11 192.168.56.100',
+      'lb-prod-02 192.168.56.12 192.168.56.100',
     ]);
   });
 
@@ -147,22 +197,93 @@ describe('the plan', () => {
     [
       'http: "http://{{vip}}/"',
       'nfs: "{{vip}}:/srv"',
-      ['stale-standby', 'power-failure-stale-standby'],
+      ['stale-standby', 'power-off-in-turn', 'power-failure-stale-standby'],
     ],
     [
       '[front]\n  machines:',
       '[front, back]\n  machines:\n    - { name: witness, role: node, networks: [front] }',
       [
         ...['unplug-active-eth1', 'unplug-standby-eth1', 'power-off-last-standby'],
-        ...['unplug-lb-prod-01-eth2', 'unplug-lb-prod-02-eth2'],
+        ...['unplug-lb-prod-01-eth2', 'unplug-lb-prod-02-eth2', 'partition-standby'],
       ],
     ],
     ['files:', '    - { name: web1, role: server }\nfiles:', ['power-off-web1']],
+    ['files:', 'fenceDevice: { type: bmc }\nfiles:', ['fence-race', 'power-off-with-bmc']],
+    ['files:', 'fenceDevice: { type: bmc, sharesPower: false }\nfiles:', ['fence-race']],
+    ['files:', 'switchover: move\nfiles:', ['switchover-twice', 'switchover-then-power-off']],
+    [
+      'files:',
+      'data: { path: /srv }\nfiles:',
+      ['fill-disk-active', 'fill-disk-standby', 'fail-disk-active'],
+    ],
+    [
+      'files:',
+      'data: { path: /srv, shared: true }\nfiles:',
+      ['fill-disk-active', 'fail-disk-active'],
+    ],
+    [
+      'unit: apache2',
+      'unit: apache2, on: nodes, port: 80',
+      ['kill-standby-service', 'freeze-standby-service', 'block-port-80'],
+    ],
+    ['apache2 }]', 'apache2 }, { process: rpc.mountd }]', ['kill-rpc-mountd', 'freeze-rpc-mountd']],
   ])('grows after replacing %s with %s', (before, after, added) => {
     const ids = listIds(loadScenario(file).trials);
     expect(listIds(loadWith(before, after).trials).filter((id) => !ids.includes(id))).toEqual(
       added,
     );
+  });
+
+  it('lets only the second fault of a double fault stop the service', () => {
+    const { trials } = loadWith('http: "http://{{vip}}/"', 'nfs: "{{vip}}:/srv"');
+    const getSteps = (id: string) => trials.find((trial) => trial.id === id)?.steps;
+    expect(getSteps('partition-active')).toEqual([{ fault: 'partition', on: 'active' }]);
+    expect(getSteps('stale-standby')).toEqual([
+      { fault: 'block-replication', on: 'active' },
+      { fault: 'power-off', on: 'first-active', mayStop: true },
+    ]);
+    expect(getSteps('power-off-in-turn')).toEqual([
+      { fault: 'power-off', on: 'active' },
+      { fault: 'power-off', on: 'nodes', seconds: 0, mayStop: true },
+      { revert: 'first-active' },
+    ]);
+  });
+
+  it('waits for a recovery between the reboots of the nodes', () => {
+    expect(loadScenario(file).trials.find(({ id }) => id === 'rolling-reboot')?.steps).toEqual([
+      { fault: 'reboot', on: 'lb-prod-01', seconds: 0 },
+      { revert: 'all' },
+      { fault: 'reboot', on: 'lb-prod-02', seconds: 0 },
+    ]);
+  });
+
+  it('equals its copy in a report, which would otherwise lose its results', () => {
+    const keys = 'fenceDevice: { type: bmc }\ndata: { path: /srv }\nswitchover: move';
+    const { trials } = loadWith(/$/, keys);
+    expect(JSON.parse(JSON.stringify(trials))).toStrictEqual(trials);
+  });
+
+  it('leaves out the trials that the file skips', () => {
+    const ids = listIds(loadScenario(file).trials);
+    const remaining = listIds(loadWith(/$/, 'skip: [control, pause-*]').trials);
+    expect(ids.filter((id) => !remaining.includes(id))).toEqual([
+      ...['control', 'pause-active', 'pause-standby'],
+    ]);
+  });
+
+  it.each([
+    [
+      '',
+      'isolate-active pause-active partition-active freeze-service rolling-reboot power-off-twice',
+    ],
+    [
+      'fenceDevice: { type: bmc }\nswitchover: move',
+      'isolate-active partition-active freeze-service switchover-then-power-off power-off-with-bmc power-off-twice',
+    ],
+    [`defaultPlan: false\n${withStep('{ revert: all }')}`, 'own'],
+  ])('selects the quick trials after adding %j', (text, expected) => {
+    const { trials } = loadWith(/$/, text);
+    expect(listIds(selectTrials(trials, { trial: [], quick: true })).join(' ')).toBe(expected);
   });
 
   it('puts each trial into exactly one shard', () => {

@@ -67,6 +67,6 @@ setup:
       systemctl enable --now haproxy keepalived
 client: { http: "http://{{vip}}/" }
 active: { address: "{{vip}}" }
-service: { unit: haproxy }
+services: [{ unit: haproxy }]
 holdSeconds: 12
 expect: { maxOutageSeconds: 25, maxRecoverySeconds: 120 }

@@ -72,6 +72,6 @@ setup:
       END
 client: { http: "http://{{vip}}/" }
 active: { address: "{{vip}}" }
-service: { process: apache2 }
+services: [{ process: apache2 }]
 holdSeconds: 25
 expect: { maxOutageSeconds: 150, maxRecoverySeconds: 300 }

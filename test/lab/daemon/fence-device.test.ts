@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { Duplex } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { createFenceDevice, type FenceBackend } from '../../../src/lab/daemon/fence-device.ts';
 import { getMachineUuid } from '../../../src/lab/engine/definition.ts';
 import { formatFenceEvent } from '../../../src/lab/engine/engine.ts';
+import { until } from '../../support/wait.ts';
 import { Action, buildReply, buildRequest, Reply } from './fence-virt.ts';
 
 function createDevice(overrides: Partial<FenceBackend> = {}) {
@@ -17,8 +18,9 @@ function createDevice(overrides: Partial<FenceBackend> = {}) {
     isOn: (node) => running.has(node),
     powerOff: (node) => stopped.then(() => running.delete(node)),
     powerOn: async (node) => running.size < running.add(node).size,
-    isPowerCut: () => false,
-    logEvent: (event) => events.push(formatFenceEvent(event)),
+    hasFault: () => false,
+    getModel: () => ({ type: 'ideal', delaySeconds: 0 }),
+    logEvent: (event) => events.push(formatFenceEvent(event) + (event.isRace ? ' in a race' : '')),
     logError: (error) => errors.push(error),
     ...overrides,
   });
@@ -65,7 +67,7 @@ it('switches a node by plug name or UUID, and logs only real changes', async () 
 });
 
 it('cannot start a node whose power is cut, but still reboots a node that runs', async () => {
-  const { send, running } = createDevice({ isPowerCut: () => true });
+  const { send, running } = createDevice({ hasFault: (_, kind) => kind === 'power-off' });
   await send(askNode2(Action.reboot));
   expect(running.has('node2')).toBe(true);
   await send(askNode2(Action.off));
@@ -115,9 +117,59 @@ it.each(['off', 'reboot'] as const)(
     expect(events).toEqual([]);
     finishStop();
     expect([await send(), await victim.send()]).toEqual([success, []]);
-    expect(events).toEqual([expect.stringContaining('node1 turned node2 off')]);
+    expect(events).toEqual([expect.stringMatching(/^node1 turned node2 off.* in a race$/)]);
   },
 );
+
+it('sees no race if the victim has only asked for a status, or has fenced earlier', async () => {
+  const { send, connect, delayStop, events } = createDevice();
+  await connect('node2').send(buildRequest(Action.reboot, 'halab_node1'));
+  const [survivor, victim] = [connect('node1'), connect('node2')];
+  const finishStop = delayStop();
+  await survivor.send(askNode2(Action.off));
+  await victim.send(buildRequest(Action.status, 'halab_node1'));
+  finishStop();
+  await send();
+  expect(events).toEqual(['node2 turned node1 off and on', 'node1 turned node2 off']);
+});
+
+it('has no PDU unless the nodes have BMCs', async () => {
+  expect(await createDevice().send(buildRequest(Action.off, 'pdu_node2'))).toEqual([
+    buildReply(Reply.denied),
+  ]);
+});
+
+describe('with BMCs', () => {
+  const createBmcs = (delaySeconds: number, overrides: Partial<FenceBackend> = {}) =>
+    createDevice({ getModel: () => ({ type: 'bmc', delaySeconds }), ...overrides });
+
+  it('lets two nodes fence each other, after the delay', async () => {
+    const { port, connect, running, events } = createBmcs(0.05);
+    port.push(askNode2(Action.off));
+    await connect('node2').send(buildRequest(Action.off, 'halab_node1'));
+    expect(running.size).toBe(3);
+    await until(() => expect([...running]).toEqual(['storage']));
+    expect(events).toEqual(['node1 turned node2 off', 'node2 turned node1 off']);
+  });
+
+  it('lists a PDU outlet for each node', async () => {
+    const [reply] = await createBmcs(0).send(buildRequest(Action.list));
+    expect(String(reply).match(/(halab|pdu)_\w+/g)).toEqual([
+      ...['halab_node1', 'halab_node2', 'pdu_node1', 'pdu_node2'],
+    ]);
+  });
+
+  it('fails every request to a dead BMC, but not to its PDU outlet or another BMC', async () => {
+    const hasFault = (node: string, kind: string) => node === 'node2' && kind === 'fail-bmc';
+    const { send, events } = createBmcs(0, { hasFault });
+    for (const action of [Action.status, Action.on, Action.reboot, Action.off])
+      expect(await send(askNode2(action))).toEqual([buildReply(Reply.failure)]);
+    expect(events).toEqual([]);
+    expect(await send(buildRequest(Action.status, 'halab_node1'))).toEqual(success);
+    expect(await send(buildRequest(Action.off, 'pdu_node2'))).toEqual(success);
+    expect(events).toEqual(['node1 turned node2 off']);
+  });
+});
 
 it('starts a node again that reboots itself', async () => {
   const { send, events, connect } = createDevice();

@@ -1,14 +1,16 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { text } from 'node:stream/consumers';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { buildInstallScript } from '../../../src/trial/client/client.ts';
 import { parseSamples, type Sample } from '../../../src/trial/client/samples.ts';
-import type { ClientSpec } from '../../../src/trial/client/spec.ts';
+import { type ClientSpec, listReadServers } from '../../../src/trial/client/spec.ts';
+import { loadShellScript } from '../../../src/util/shell-script.ts';
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
 
@@ -93,8 +95,82 @@ describe.skipIf(process.platform !== 'linux' || !hasPython)('client.py', () => {
     expect([...new Set(stored)]).toEqual(log.match(/\d{13}/g)?.slice(0, 4));
   });
 
+  it('does not count a redirect as served', async () => {
+    const target = await serve((_, response) =>
+      response.writeHead(301, { location: 'https://example.org/' }).end(),
+    );
+    const { samples } = await run({ kind: 'http', target });
+    expect(listErrors(samples)).toEqual(Array(4).fill('HTTP 301 Moved Permanently'));
+  });
+
+  it.each([
+    [{ body: '{"key":$record}' }, 'POST application/json {"key":$record}'],
+    [{ body: 'key=$record', method: 'PUT' }, 'PUT undefined key=$record'],
+    [{}, 'GET undefined '],
+  ])('sends an HTTP request with %j', async (options, expected) => {
+    const requests: string[] = [];
+    const target = await serve(async (request, response) => {
+      requests.push(`${request.method} ${request.headers['content-type']} ${await text(request)}`);
+      response.end();
+    });
+    const { samples } = await run({ kind: 'http', target, ...options });
+    expect(requests[0]).toBe(expected.replace('$record', String(samples[0]?.record)));
+  });
+
+  it('moves to the next server after a failure, and stays with one that answers', async () => {
+    const target = '[ "$server" = c ]';
+    const { samples } = await run({ kind: 'write', target, servers: ['a', 'b', 'c'] });
+    expect(samples.map(({ server, isOk }) => `${server} ${isOk}`)).toEqual([
+      ...['a false', 'b false', 'c true', 'c true'],
+    ]);
+  });
+
+  it('puts the server into a URL', async () => {
+    const target = (await serve((_, response) => response.end())).replace('127.0.0.1', '$server');
+    const { samples } = await run({ kind: 'http', target, servers: ['127.0.0.2', '127.0.0.1'] });
+    expect(samples.slice(0, 2)).toMatchObject([
+      { server: '127.0.0.2', isOk: false },
+      { server: '127.0.0.1', isOk: true },
+    ]);
+  });
+
+  it('kills a command that times out, and continues', { tags: 'slow' }, async () => {
+    const target = '[ "$server" = b ] || sleep 600';
+    const { samples } = await run({
+      kind: 'write',
+      target,
+      servers: ['a', 'b'],
+      timeoutSeconds: 2,
+    });
+    expect(listErrors(samples)).toEqual(['no response within 2 s', 'ok', 'ok', 'ok']);
+  });
+
   it('exits after an error of its own, instead of logging an outage', async () => {
     const { log } = await run({ kind: 'write', target: 'kill $$' });
     expect(log).toMatch(/^crashed .*\n$/);
   });
+});
+
+it.runIf(process.platform === 'linux').each([
+  [String.raw`printf 'id\n1700000000001\r\n\0\0%s\n12\n' 1700000000002`, 0, 2],
+  ['[ "$server" = a ] && echo 1700000000001', 0, 1],
+  ['true', 0, 0],
+  ['echo 1700000000001; false', 1, 1],
+])('reads the records with the command %j', (read, status, count) => {
+  const dir = mkdtempSync(join(tmpdir(), 'halab-client-'));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  writeFileSync(join(dir, 'read'), read);
+  const input = loadShellScript('trial/client/scripts/read-records.sh', { dir, server: 'a' });
+  const stdout = ['1700000000001\n', '1700000000002\n'].slice(0, count).join('');
+  expect(spawnSync('bash', { input, encoding: 'utf8' })).toMatchObject({ status, stdout });
+});
+
+it.each([
+  ['list "$server"', ['a', 'b']],
+  ['list', ['']],
+])('reads from each server only if the command %j uses $server', (read, expected) => {
+  const spec = { kind: 'write', target: 'add $server', servers: ['a', 'b'], read } as const;
+  expect(listReadServers({ ...spec, connections: [], pauseSeconds: 1, lateSeconds: 1 })).toEqual(
+    expected,
+  );
 });

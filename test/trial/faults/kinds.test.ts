@@ -1,5 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { describe, expect, it } from 'vitest';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ShellResult } from '../../../src/lab/state/machine.ts';
 import { buildInjectScript, buildRevertScript } from '../../../src/trial/faults/guest-script.ts';
 import type { FaultContext } from '../../../src/trial/faults/kind.ts';
@@ -7,17 +10,14 @@ import { faultNames, getFaultKind } from '../../../src/trial/faults/kinds/index.
 import { isManagedUnit } from '../../../src/trial/faults/kinds/stop-service.ts';
 import { recordedState } from '../../fixtures/load.ts';
 
-/** Injects or reverts a fault and returns its calls to the engine and the machine, in order. */
-async function recordCalls(
-  name: string,
-  operation: 'inject' | 'revert',
-  parameters: Record<string, string> = {},
-  durationSeconds: number | null = null,
-): Promise<string[]> {
-  const calls: string[] = [];
+/** Returns a fault that logs its calls to the engine and the machine. */
+function createFault(
+  calls: string[],
+  parameters: Record<string, string>,
+  durationSeconds: number | null,
+): FaultContext {
   const logCall = async (call: string): Promise<void> => void calls.push(call);
-  const done: ShellResult = { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs: 1 };
-  const fault: FaultContext = {
+  return {
     labName: 'test',
     machines: [],
     machine: 'node1',
@@ -31,6 +31,8 @@ async function recordCalls(
       powerOff: () => logCall('power off'),
       pause: () => logCall('pause'),
       setLink: (_, isUp) => logCall(isUp ? 'plug in' : 'plug out'),
+      failDisk: (_, disk) => logCall(`fail disk ${disk}`),
+      countDiskErrors: async () => 0,
     },
     shell: {
       async runAsRoot(_, script) {
@@ -42,10 +44,21 @@ async function recordCalls(
     waitForRecovery: (units, undo) =>
       logCall(`recover ${[...units, undo ?? ''].join(' ').trim()}`.trim()),
   };
-  await getFaultKind(name)[operation](fault);
+}
+
+/** Injects or reverts a fault and returns its calls to the engine and the machine, in order. */
+async function recordCalls(
+  name: string,
+  operation: 'inject' | 'revert',
+  parameters: Record<string, string> = {},
+  durationSeconds: number | null = null,
+): Promise<string[]> {
+  const calls: string[] = [];
+  await getFaultKind(name)[operation](createFault(calls, parameters, durationSeconds));
   return calls;
 }
 
+const done: ShellResult = { reached: true, exitCode: 0, stdout: '', stderr: '', durationMs: 1 };
 const testParameters = { unit: "it's.service", agent: '/agent' };
 const guestFaults = faultNames.filter((name) => !['power-off', 'hang', 'unplug'].includes(name));
 
@@ -91,8 +104,10 @@ describe('the guest scripts of faults', () => {
     ['block-in', ['input']],
     ['block-out', ['output']],
   ])('drop packets for %s in the hooks %j', async (name, hooks) => {
-    const [script = ''] = await recordCalls(name, 'inject');
-    const rules = runWithFakeCommands(script).matchAll(/hook (\w+) .* [io]ifname "eth1" drop;/g);
+    const [script = ''] = await recordCalls(name, 'inject', {}, 120);
+    const rules = runWithFakeCommands(script).matchAll(
+      /hook (\w+) .* [io]ifname "eth1" counter drop;/g,
+    );
     expect([...rules].map(([, hook]) => hook)).toEqual(hooks);
   });
 
@@ -116,6 +131,111 @@ describe('the guest scripts of faults', () => {
   });
 });
 
+// The scripts need GNU sync, as on the VMs.
+describe.skipIf(process.platform !== 'linux')('a firewall fault that does not expire', () => {
+  /** Returns a machine whose files are in a temporary directory, and whose nft only keeps rules. */
+  function createMachine(name: string, parameters: Record<string, string> = {}) {
+    const root = mkdtempSync(join(tmpdir(), 'halab-fault-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    mkdirSync(join(root, 'run'));
+    const nft = { packets: 0, fails: false };
+    const rulesFile = join(root, 'rules');
+    const run = (script: string): ShellResult => {
+      const fakes = `systemctl() { :; }
+nft() {
+  ${nft.fails} && return 1
+  case $1 in
+    -f) cat > ${rulesFile} ;;
+    delete) rm ${rulesFile} ;;
+    list) grep -q "table $3 $4 " ${rulesFile} && sed 's/counter/& packets ${nft.packets}/' ${rulesFile} ;;
+  esac
+}`;
+      const moved = script.replaceAll(/\/(etc|var|run)\//g, `${root}$&`);
+      return { ...done, exitCode: spawnSync('bash', ['-c', `${fakes}\n${moved}`]).status ?? 1 };
+    };
+    const fault: FaultContext = {
+      ...createFault([], parameters, null),
+      shell: { runAsRoot: async (_, script) => run(script) },
+      waitForRecovery: async (_, script = '') => void run(script),
+    };
+    const id = [name, ...Object.values(parameters)].join('_');
+    const boot = (): void => {
+      rmSync(rulesFile, { force: true });
+      const wantsDir = join(root, 'etc/systemd/system/sysinit.target.wants');
+      const unit = readFileSync(join(wantsDir, `halab-fault-${id}.service`), 'utf8');
+      const [, variable, file = ''] = /Environment=(.*)\nExecStart=\S+ (.*)/.exec(unit) ?? [];
+      run(`${variable}\n${readFileSync(file, 'utf8').replaceAll(root, '')}`);
+    };
+    const readRules = () => (existsSync(rulesFile) ? readFileSync(rulesFile, 'utf8') : '');
+    return { kind: getFaultKind(name), fault, nft, boot, readRules };
+  }
+
+  const faults: [string, Record<string, string>, RegExp][] = [
+    ['block', {}, /ingress device "eth1".* drop;/],
+    ['block-port', { port: '80' }, /dport 80 counter drop/],
+    ['block-replication', {}, /table inet .*l4proto tcp counter drop/s],
+    ['partition', {}, /table inet .*\n +counter drop/s],
+  ];
+
+  it.each(faults)('returns at each boot until it is reverted: %s', async (name, inputs, rule) => {
+    const { kind, fault, boot, readRules } = createMachine(name, inputs);
+    await kind.inject(fault);
+    boot();
+    expect(readRules()).toMatch(rule);
+    await kind.revert(fault);
+    expect(readRules()).toBe('');
+    boot();
+    expect(readRules()).toBe('');
+  });
+
+  it.each(faults)(
+    'has had an effect only after it has dropped a packet: %s',
+    async (name, inputs) => {
+      const { kind, fault, nft } = createMachine(name, inputs);
+      await kind.inject(fault);
+      expect(await kind.findMissingEffect?.(fault)).toBe(
+        'Its firewall rules have dropped no packet.',
+      );
+      nft.packets = 10;
+      expect(await kind.findMissingEffect?.(fault)).toBeNull();
+    },
+  );
+
+  it.each([
+    [false, null],
+    [true, 'Its firewall rules have dropped no packet.'],
+  ])(
+    'counts a reboot as an effect, unless nft has failed at the boot (%s)',
+    async (fails, text) => {
+      const { kind, fault, nft, boot } = createMachine('partition');
+      await kind.inject(fault);
+      nft.fails = fails;
+      boot();
+      expect(await kind.findMissingEffect?.(fault)).toBe(text);
+    },
+  );
+});
+
+describe('fail-disk', () => {
+  const kind = getFaultKind('fail-disk');
+  const prepare = (stdout: string) => {
+    const shell = { runAsRoot: async () => ({ ...done, stdout }) };
+    return kind.prepare?.({ ...createFault([], {}, null), shell }, { path: '/srv' });
+  };
+
+  it('finds the local disk below a directory, and refuses any other device', async () => {
+    expect(await prepare('drbd0\nvg-data\nvdb\n')).toEqual({ path: '/srv', disk: '1' });
+    await expect(prepare('sda\n')).rejects.toThrow('needs a directory on a local disk');
+  });
+
+  it('has had an effect only after a request has failed', async () => {
+    const fault = createFault([], {}, null);
+    expect(await kind.findMissingEffect?.(fault)).toBe('Nothing has tried to use the disk.');
+    const engine = { ...fault.engine, countDiskErrors: async () => 1 };
+    expect(await kind.findMissingEffect?.({ ...fault, engine })).toBeNull();
+  });
+});
+
 describe('reverting a fault', () => {
   it.each([
     ['power-off', ['prepare', 'start', 'recover corosync.service']],
@@ -125,6 +245,7 @@ describe('reverting a fault', () => {
     ['kill-execd', ['recover corosync.service']],
     ['script', ['prepare', 'start', 'recover corosync.service allow node2']],
     ['stop-resource', []],
+    ['fail-disk', ['prepare', 'power off', 'start', 'recover corosync.service']],
   ])('of kind %s makes the calls %j', async (name, calls) => {
     expect(await recordCalls(name, 'revert', { undo: 'allow node2' })).toEqual(calls);
   });
@@ -142,7 +263,7 @@ describe('reverting a fault', () => {
 describe('the list of kinds', () => {
   it('has unique names and hides the drill-only kinds from learners', () => {
     expect(new Set(faultNames).size).toBe(faultNames.length);
-    expect(faultNames).toHaveLength(23);
+    expect(faultNames).toHaveLength(28);
     expect(faultNames).not.toContain('script');
     expect(faultNames).not.toContain('stop-resource');
   });

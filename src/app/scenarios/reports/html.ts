@@ -9,6 +9,7 @@ import {
   formatTotals,
   listCommands,
   listProblems,
+  summarizeTrials,
   tableHead,
 } from './text.ts';
 import { drawTrial } from './timeline.ts';
@@ -34,7 +35,8 @@ const renderTable = (head: readonly string[], rows: readonly (readonly unknown[]
 ${rows.map((cells) => html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>\n`)}</table>`;
 
 const getAnchor = ({ trial, round }: TrialResult): string => `${trial.id}.${round}`;
-const renderStatus = ({ status }: TrialResult) => html`<b class="${status}">${status}</b>`;
+const renderStatus = ({ status }: TrialResult, text: string = status) =>
+  html`<b class="${status}">${text}</b>`;
 
 function renderOutage(outage: TrialOutage, isExpanded: boolean) {
   const { error, explanation } = outage;
@@ -56,7 +58,7 @@ ${measurements.outages.map((outage) => renderOutage(outage, status === 'failed')
 const renderTrial = (report: Report, result: TrialResult) =>
   html`<section id="${getAnchor(result)}">
 <h2>${formatRunName(result)}: ${renderStatus(result)}</h2>
-<p>${result.trial.title}. ${result.trial.mayStop && 'The service may stop until the faults end.'}</p>
+<p>${result.trial.title}. ${result.measurements?.allowedStops.length ? 'The service may stop until the faults end.' : ''}</p>
 ${listProblems(result).map((text) => html`<p>${text}</p>`)}
 ${result.measurements && renderMeasurements(result, result.measurements)}
 ${listCommands(report, result).map(([label, command]) => html`<p>${label}: <code>${command}</code></p>`)}
@@ -64,9 +66,9 @@ ${listCommands(report, result).map(([label, command]) => html`<p>${label}: <code
 
 /** Formats a page that needs no other file and runs no script. */
 export function formatHtml(report: Report): string {
-  const rows = report.results.map((result) => [
-    html`<a href="#${getAnchor(result)}">${formatRunName(result)}</a>`,
-    renderStatus(result),
+  const rows = summarizeTrials(report).map((result) => [
+    html`<a href="#${getAnchor(result)}">${result.trial.id}</a>`,
+    renderStatus(result, result.verdict),
     ...formatRow(result).slice(2),
     result.trial.title,
   ]);
@@ -80,9 +82,10 @@ export function formatHtml(report: Report): string {
 <main>
 <h1>${report.title}</h1>
 <p><strong>${formatTotals(report)}.</strong> The whole plan has ${report.plan.length} trials. The last run began on ${report.startedAt.slice(0, 10)}.</p>
+<p>${report.hardware} ${report.image && `The cluster was set up on ${report.image.createdAt.slice(0, 10)}, and report.json lists its packages.`}</p>
 ${report.error && html`<p><b class="error">${report.error}</b></p>`}
 ${renderTable([...tableHead, 'Fault'], rows)}
-<p>The table gives the longest outage of each trial, on any connection.
+<p>The table gives the longest outage of each trial, on any connection, and the share of requests that failed.
 "stopped" means that the outage lasted as long as
 the fault. In a timeline, a thin green line marks answered requests, and a red bar marks an outage.</p>
 ${report.results.map((result) => renderTrial(report, result))}

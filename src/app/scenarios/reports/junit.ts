@@ -1,4 +1,5 @@
 import { reporters } from '../../smoke/reporters.ts';
+import { hasPassed } from '../results.ts';
 import type { Report } from './report.ts';
 import {
   formatPhases,
@@ -8,7 +9,7 @@ import {
   summarizeResult,
 } from './text.ts';
 
-/** Formats JUnit XML. Inconclusive trials and those that have not run count as skipped. */
+/** Formats JUnit XML. Trials that have not run count as skipped, and those without a verdict fail. */
 export function formatJunit(report: Report): string {
   const unfinished = { lesson: report.name, passed: false, seconds: 0 };
   return reporters.junit().end([
@@ -16,8 +17,7 @@ export function formatJunit(report: Report): string {
     ...report.results.map((result) => ({
       lesson: report.name,
       name: formatRunName(result),
-      passed: result.status === 'passed' || result.status === 'known limit',
-      ...(result.status === 'inconclusive' && { isSkipped: true as const }),
+      passed: hasPassed(result),
       seconds: result.seconds,
       detail: [
         ...(result.status === 'passed' ? [summarizeResult(result)] : listProblems(result)),

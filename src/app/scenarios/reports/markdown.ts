@@ -6,6 +6,8 @@ import {
   formatTotals,
   listCommands,
   listProblems,
+  needsExplanation,
+  summarizeTrials,
   tableHead,
 } from './text.ts';
 
@@ -19,10 +21,10 @@ export function formatMarkdown(report: Report): string {
   const rows = [
     head,
     head.map(() => '---'),
-    ...report.results.map((result) => [...formatRow(result), formatPhases(result)]),
+    ...summarizeTrials(report).map((result) => [...formatRow(result), formatPhases(result)]),
   ];
   const details = report.results
-    .filter(({ status }) => status !== 'passed')
+    .filter(needsExplanation)
     .flatMap((result) => [
       `### ${formatRunName(result)}: ${escapeText(result.trial.title)}`,
       ...listProblems(result).map(escapeText),
@@ -31,6 +33,7 @@ export function formatMarkdown(report: Report): string {
   const blocks = [
     `## ${escapeText(report.title)}`,
     `**${formatTotals(report)}**`,
+    report.hardware,
     escapeText(report.error ?? ''),
     rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n'),
     ...details,

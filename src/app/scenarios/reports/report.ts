@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Scenario } from '../../../course/scenario/load.ts';
 import type { ScenarioTrial } from '../../../course/scenario/schema.ts';
 import { ExitCode } from '../../../util/errors.ts';
-import { evaluateTrial, type TrialResult, type TrialRun } from '../results.ts';
+import { halabCommand } from '../../../util/halab-command.ts';
+import { evaluateTrial, hasPassed, type TrialResult, type TrialRun } from '../results.ts';
 
 export type PendingRun = Pick<TrialRun, 'trial' | 'round'>;
 
@@ -12,7 +13,11 @@ export interface Report {
   readonly format: 1;
   readonly name: string;
   readonly title: string;
-  /** The command that runs the scenario. */
+  /** A sentence about the fence device and the boots that the trials assume. */
+  readonly hardware: string;
+  /** When the cluster's image was built, and the packages of its first node. Null until known. */
+  readonly image: { readonly createdAt: string; readonly packages: readonly string[] } | null;
+  /** The command that runs the scenario in a spare lab. */
   readonly command: string;
   /** Whether the latest command asked to repeat the set-up. */
   readonly rebuild: boolean;
@@ -26,7 +31,7 @@ export interface Report {
   readonly requested: readonly string[];
   /** The requested runs that have not finished. */
   readonly pending: readonly PendingRun[];
-  /** Includes the results of earlier commands that ran other trials under the same conditions. */
+  /** Includes the results of earlier commands under the same conditions. */
   readonly results: readonly TrialResult[];
   /** Why the latest command could not run its trials, or null. */
   readonly error: string | null;
@@ -35,6 +40,7 @@ export interface Report {
 interface Request extends Pick<Report, 'conditions' | 'command' | 'rebuild'> {
   readonly trials: readonly ScenarioTrial[];
   readonly repeat: number;
+  readonly labName: string;
 }
 
 /** Returns a trial as a report stores it: with the SHA-256 of each command, which may be secret. */
@@ -45,44 +51,76 @@ export const hideCommands = (trial: ScenarioTrial): ScenarioTrial => ({
   ),
 });
 
+/** Returns the command that restores the VMs which a trial has left in a lab. */
+export const formatInspectCommand = (labName: string, { id }: ScenarioTrial): string =>
+  halabCommand(labName, `checkpoint restore trial-${id}`);
+
+/** Returns whether a lab holds the VMs that a run has left. */
+export const isKeptIn = (labName: string, { trial, inspectCommand }: TrialRun): boolean =>
+  inspectCommand === formatInspectCommand(labName, trial);
+
+/** Returns a sentence about the fence device and the boots of a scenario's nodes. */
+export function describeHardware({ fenceDevice, minBootSeconds }: Scenario): string {
+  const { type, delaySeconds, sharesPower } = fenceDevice;
+  const device =
+    type === 'ideal'
+      ? 'one ideal fence device, which never fails or lets two nodes fence each other,'
+      : `a BMC for each node, which ${sharesPower ? 'can lose power with it' : 'has its own power supply'},`;
+  const boots = minBootSeconds ? ` A boot takes at least ${minBootSeconds} s.` : '';
+  return `The trials assume ${device} with a delay of ${delaySeconds} s.${boots}`;
+}
+
 /**
  * Returns the report at the start of a command. It keeps the previous results that are still valid,
- * except those of the requested trials. Those are kept only if the same request was interrupted.
+ * so a repeat adds a run. It replaces only a run without a verdict. If the same request was
+ * interrupted, the report continues it.
  */
 export function startReport(
   scenario: Scenario,
-  { trials, repeat, conditions, command, rebuild }: Request,
+  { trials, repeat, conditions, command, rebuild, labName }: Request,
   previous: Report | null,
 ): Report {
-  const runs = trials
-    .map(hideCommands)
-    .flatMap((trial) =>
-      Array.from({ length: repeat }, (_, index) => ({ trial, round: index + 1 })),
-    );
-  const requested = runs.map(({ trial }) => trial.id);
+  const requested = trials.flatMap(({ id }) => Array<string>(repeat).fill(id));
+  const isCurrent = ({ trial }: PendingRun): boolean =>
+    scenario.trials.some((current) => isDeepStrictEqual(hideCommands(current), trial));
+  const valid = previous?.conditions === conditions ? previous : null;
   const isResumed =
-    isDeepStrictEqual(previous?.requested, requested) && previous?.pending.length !== 0;
-  const isSameCluster = !rebuild || (isResumed && previous?.rebuild);
-  const results = (isSameCluster && previous?.conditions === conditions ? previous.results : [])
-    .filter(({ trial }) =>
-      scenario.trials.some((current) => isDeepStrictEqual(hideCommands(current), trial)),
-    )
-    .filter(
-      ({ trial, status }) => !requested.includes(trial.id) || (isResumed && status !== 'error'),
-    )
-    // The known limits may have changed, and the new run replaces the lab with its checkpoints.
-    .map((result) => evaluateTrial({ ...result, inspectCommand: null }, scenario));
+    isDeepStrictEqual(valid?.requested, requested) &&
+    valid?.pending.length !== 0 &&
+    valid?.pending.every(isCurrent) === true &&
+    (valid.rebuild || !rebuild);
+  const kept = rebuild && !isResumed ? null : valid;
+  const earlier = (kept?.results ?? []).filter(isCurrent).map((result) => {
+    // The new run replaces its lab, with the checkpoints.
+    const inspectCommand = isKeptIn(labName, result) ? null : result.inspectCommand;
+    // The known limits may have changed.
+    return evaluateTrial({ ...result, inspectCommand }, scenario);
+  });
+  const isRedone = ({ trial, status }: TrialResult): boolean =>
+    requested.includes(trial.id) &&
+    (status === 'error' || (status === 'inconclusive' && !isResumed));
+  const results = earlier.filter((result) => !isRedone(result));
+  const listNewRuns = (trial: ScenarioTrial): PendingRun[] => {
+    const rounds = results.flatMap((result) => (result.trial.id === trial.id ? result.round : []));
+    const last = Math.max(0, ...rounds);
+    return Array.from({ length: repeat }, (_, index) => ({ trial, round: last + index + 1 }));
+  };
+  const pending = isResumed
+    ? [...earlier.filter(isRedone).map(({ trial, round }) => ({ trial, round })), ...valid.pending]
+    : trials.map(hideCommands).flatMap(listNewRuns);
   return {
     format: 1,
     name: scenario.name,
     title: scenario.title,
+    hardware: describeHardware(scenario),
+    image: kept?.image ?? null,
     command,
     rebuild,
     startedAt: new Date().toISOString(),
     conditions,
     plan: scenario.trials.map(({ id }) => id),
     requested,
-    pending: runs.filter((run) => !results.some((result) => isSameRun(result, run))),
+    pending,
     results,
     error: null,
   };
@@ -108,9 +146,6 @@ export const selectRequested = (report: Report): Report => ({
 
 /** Returns 1 if a trial failed. Otherwise returns 3 if a trial has no verdict, or else 0. */
 export function getExitCode({ results }: Report): ExitCode {
-  const statuses = results.map(({ status }) => status);
-  if (statuses.includes('failed')) return ExitCode.failed;
-  return statuses.includes('error') || statuses.includes('inconclusive')
-    ? ExitCode.error
-    : ExitCode.success;
+  if (results.some(({ status }) => status === 'failed')) return ExitCode.failed;
+  return results.every(hasPassed) ? ExitCode.success : ExitCode.error;
 }

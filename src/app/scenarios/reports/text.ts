@@ -3,6 +3,7 @@ import { describeOverload } from '../../../util/host-speed.ts';
 import { findLongest, getSeconds } from '../../../util/period.ts';
 import { stripControlChars } from '../../../util/sanitize.ts';
 import {
+  hasPassed,
   type Measurements,
   outlastsFault,
   type TrialOutage,
@@ -33,18 +34,42 @@ export function formatOutage(measurements: Measurements | null): string {
 export const formatOutageTitle = (outage: TrialOutage): string =>
   `Outage at ${outage.from} s, ${outage.isOpen ? 'until the end of the trial' : `for ${getSeconds(outage)} s`}`;
 
-function formatLostWrites({ measurements }: TrialResult): string {
-  const lost = measurements?.lostWrites ?? '-';
-  return typeof lost === 'number' ? `${lost} of ${measurements?.acknowledged}` : lost;
+function formatLostWrites(measurements: Measurements | null): string {
+  if (measurements === null || measurements.records === null) return '-';
+  if (typeof measurements.records === 'string') return 'unknown';
+  return `${measurements.records.lost.length} of ${measurements.acknowledged}`;
 }
 
-export const tableHead = ['Trial', 'Result', 'Outage', 'Lost writes'];
+const formatFailedShare = (measurements: Measurements | null): string =>
+  measurements?.requests
+    ? `${((100 * measurements.failedRequests) / measurements.requests).toFixed(1)}%`
+    : '-';
 
-export const formatRow = (result: TrialResult): string[] => [
-  formatRunName(result),
-  result.status,
-  formatOutage(result.measurements),
-  formatLostWrites(result),
+/** The worst run of a trial. Its `verdict` covers all runs, as in "failed in 1 of 3". */
+export interface TrialSummary extends TrialResult {
+  readonly verdict: string;
+}
+
+const WORST_FIRST = ['failed', 'error', 'inconclusive', 'known limit', 'passed'];
+
+export const summarizeTrials = ({ results }: Pick<Report, 'results'>): TrialSummary[] =>
+  [...new Set(results.map(({ trial }) => trial.id))].flatMap((id) => {
+    const runs = results.filter(({ trial }) => trial.id === id);
+    const getRank = ({ status }: TrialResult): number => WORST_FIRST.indexOf(status);
+    const [worst] = runs.toSorted((a, b) => getRank(a) - getRank(b));
+    const count = runs.filter(({ status }) => status === worst?.status).length;
+    const share = runs.length === 1 ? '' : ` in ${count} of ${runs.length}`;
+    return worst ? { ...worst, verdict: `${worst.status}${share}` } : [];
+  });
+
+export const tableHead = ['Trial', 'Result', 'Outage', 'Failed', 'Lost writes'];
+
+export const formatRow = ({ trial, verdict, measurements }: TrialSummary): string[] => [
+  trial.id,
+  verdict,
+  formatOutage(measurements),
+  formatFailedShare(measurements),
+  formatLostWrites(measurements),
 ];
 
 /** Formats the phases of a trial's longest outage, or returns "" if they are unknown. */
@@ -63,7 +88,8 @@ export function summarizeResult({ status, findings, measurements, error }: Trial
 }
 
 /** Returns a line such as "14 passed, 1 known limit, 0 failed". */
-export function formatTotals({ results, pending }: Report): string {
+export function formatTotals(report: Report): string {
+  const [results, { pending }] = [summarizeTrials(report), report];
   const totals = trialStatuses.flatMap((status) => {
     const count = results.filter((result) => result.status === status).length;
     const plural = count > 1 && (status === 'known limit' || status === 'error') ? 's' : '';
@@ -75,7 +101,8 @@ export function formatTotals({ results, pending }: Report): string {
 }
 
 /** Lists the paragraphs that say why a trial has not simply passed. */
-export function listProblems({ status, findings, error, measurements }: TrialResult): string[] {
+export function listProblems(result: TrialResult): string[] {
+  const { status, findings, absentLimits, error, measurements } = result;
   const paragraphs = [
     error ?? measurements?.stepError?.text,
     ...(measurements?.stalledNodes ?? []).map(
@@ -84,19 +111,24 @@ export function listProblems({ status, findings, error, measurements }: TrialRes
     ),
     ...findings.map(({ kind, message }) => `${kind}: ${message}`),
     ...new Set(findings.map(({ limit }) => limit && `Known limit: ${limit}`)),
-    measurements?.lostWrites === 'unknown' &&
-      'The client could not read its records back, so writes may have been lost.',
+    ...absentLimits.map(({ kinds }) => `The known limit (${kinds.join(', ')}) did not occur.`),
+    typeof measurements?.records === 'string' &&
+      `Writes may have been lost. ${measurements.records}${measurements.recoveryProblem ? ' If the cluster needs help to return, give the commands under "repair".' : ''}`,
     status === 'inconclusive' && describeOverload(measurements?.loadPerCore ?? 0),
   ];
   return paragraphs.flatMap((text) => (text ? stripControlChars(text) : []));
 }
+
+/** Returns whether a run has anything to explain. */
+export const needsExplanation = ({ status, absentLimits }: TrialResult): boolean =>
+  status !== 'passed' || absentLimits.length > 0;
 
 /** Lists the commands that help with a failed trial, each as a label and a command line. */
 export function listCommands(
   { command }: Report,
   { trial, status, inspectCommand }: TrialResult,
 ): string[][] {
-  if (status === 'passed' || status === 'known limit') return [];
+  if (hasPassed({ status })) return [];
   return [
     ...(inspectCommand === null ? [] : [['Inspect', inspectCommand]]),
     ['Repeat', `${command} --trial ${trial.id}`],

@@ -130,6 +130,8 @@ export function defineFaultCommands(program: Command, bind: Bind): void {
     .option('--unit <name>', 'systemd unit of the service to stop, kill or freeze')
     .option('--process <name>', 'process name of the service to kill or freeze, if it has no unit')
     .option('--link <name>', 'interface or network that a network fault acts on (default: all)')
+    .option('--port <number>', 'port to block')
+    .option('--path <directory>', 'directory on the disk to fill or fail')
     .option('--no-watch', "return immediately instead of waiting for the fault's expected effect")
     .addOption(
       new Option('--after <seconds>', 'wait this long before undoing the fault')

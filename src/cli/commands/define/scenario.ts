@@ -47,6 +47,9 @@ export function defineScenarioCommands(program: Command, bind: Bind): void {
         .default([] as string[], 'all')
         .argParser((text, previous: string[]) => [...previous, ...text.split(',')]),
     )
+    .addOption(
+      new Option('--quick', 'run only the six trials that find the most').conflicts('trial'),
+    )
     .option('--repeat <count>', 'number of runs of each trial', parseRepeat, 1)
     .addOption(shardOption('trials'))
     .option('--output <directory>', 'directory for the reports (default: halab-results/NAME)')

@@ -1,4 +1,5 @@
-import type { Report } from '../../../app/scenarios/reports/report.ts';
+import { estimateTrialSeconds } from '../../../app/scenarios/hold.ts';
+import { describeHardware, isKeptIn, type Report } from '../../../app/scenarios/reports/report.ts';
 import {
   formatOutageTitle,
   formatRow,
@@ -6,11 +7,15 @@ import {
   formatTotals,
   listCommands,
   listProblems,
+  needsExplanation,
+  summarizeTrials,
   tableHead,
 } from '../../../app/scenarios/reports/text.ts';
 import type { TrialOutage, TrialResult } from '../../../app/scenarios/results.ts';
 import type { Scenario } from '../../../course/scenario/load.ts';
+import { selectTrials } from '../../../course/scenario/plan.ts';
 import { escapeControlChars } from '../../../course/yaml/diagnostic.ts';
+import { formatList } from '../../../util/format-list.ts';
 import { halabCommand } from '../../../util/halab-command.ts';
 import { getSeconds } from '../../../util/period.ts';
 import { renderTable, type Style, wrap } from '../style.ts';
@@ -30,16 +35,26 @@ export const listHostAccess = ({ setup, outsideAccess, sourceFiles, dir }: Scena
 
 /** Renders the trials of a valid scenario, and what its set-up may do outside the VMs. */
 export function renderPlan(scenario: Scenario, style: Style = getStdoutStyle()): string {
-  const { source, trials, service, defaultPlan } = scenario;
-  const rows = trials.map(({ id, title, mayStop }) => [
-    id,
-    mayStop ? `${title} (the service may stop)` : title,
+  const { source, trials, services, data, switchover, defaultPlan } = scenario;
+  const quick = selectTrials(trials, { trial: [], quick: true });
+  const rows = trials.map((trial) => [
+    quick.includes(trial) ? `${trial.id} *` : trial.id,
+    trial.steps.some(({ mayStop }) => mayStop)
+      ? `${trial.title} (the service may stop)`
+      : trial.title,
   ]);
+  const missing = Object.entries({ services: services[0], data, switchover })
+    .filter(([, value]) => value === undefined)
+    .map(([key]) => `"${key}"`);
+  const estimate = (selected: Scenario['trials']): string =>
+    `${Math.ceil(estimateTrialSeconds(scenario, selected) / 60)} minutes`;
   const notes = [
     ...listHostAccess(scenario),
     defaultPlan &&
-      !service &&
-      'The file names no "service", so the plan does not kill or freeze one.',
+      missing.length > 0 &&
+      `With ${formatList(missing)} in the file, the plan would test more.`,
+    describeHardware(scenario),
+    `On emulated VMs, all trials take about ${estimate(trials)}. --quick runs those with a *, in about ${estimate(quick)}.`,
     `${source} is valid, and has ${trials.length === 1 ? '1 trial' : `${trials.length} trials`}.`,
   ];
   return [
@@ -58,16 +73,17 @@ export function renderReport(
   const { results } = report;
   const footer = [
     style.bold(formatTotals(report)),
+    wrap(report.hardware, style.width),
     `Timelines and logs: ${page}`,
-    ...(results.some(({ inspectCommand }) => inspectCommand)
+    ...(results.some((result) => isKeptIn(labName, result))
       ? [`Delete the VMs of the failed trials: ${halabCommand(labName, 'destroy')}`]
       : ['halab has deleted the VMs.']),
   ];
   const blocks = [
     ...results
-      .filter(({ status }) => status !== 'passed' || results.length === 1)
+      .filter((result) => needsExplanation(result) || results.length === 1)
       .map((result) => renderTrial(report, result, style)),
-    renderTable(tableHead, results.map(formatRow), style),
+    renderTable(tableHead, summarizeTrials(report).map(formatRow), style),
     footer.join('\n'),
   ];
   return `\n${blocks.join('\n\n')}`;

@@ -3,7 +3,7 @@
 "client.py read" prints the records that a built-in client has stored, one per line.
 "client.py write" sends requests until it is killed, and prints a line for each:
 
-    TIME ok|failed RECORD SECONDS new|long-lived [ERROR]
+    TIME ok|failed RECORD SECONDS new|long-lived[@SERVER] [ERROR]
 
 SECONDS is the time since the previous line for the same kind of connection. Unlike TIME, it does
 not jump when the VM is restored from a snapshot.
@@ -42,18 +42,23 @@ def log(at, record, seconds, connection, error):
     os.write(1, " ".join(line.split())[:240].encode("ascii", "replace") + b"\n")
 
 
-# Each class below is a connection. Its method write() raises OSError unless the service
-# acknowledges the record.
+# Each class below is a connection to one server. Its method write() raises OSError unless the
+# service acknowledges the record.
+
+
+def get_target(server):
+    return config["target"].replace("$server", server)
 
 
 class Command:
     shell = None
 
-    def __init__(self, _connection):
+    def __init__(self, _connection, server):
         import subprocess
 
+        self.server = server
         # One bash serves all requests, because starting it takes 0.1 s under emulation.
-        loop = """while read -r record; do
+        loop = """while read -r record server; do
             (eval "$1") > /dev/null 2> "$2" < /dev/null
             status=$?; read -r error < "$2"; echo "$status $error"
         done"""
@@ -63,10 +68,20 @@ class Command:
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             bufsize=0,
+            start_new_session=True,
         )
 
     def write(self, record):
-        self.shell.stdin.write(b"%d\n" % record)
+        import select
+        import signal
+
+        self.shell.stdin.write(f"{record} {self.server}\n".encode())
+        timeout_seconds = config.get("timeoutSeconds")
+        if not select.select([self.shell.stdout], [], [], timeout_seconds)[0]:
+            with Command.shell as shell:
+                os.killpg(shell.pid, signal.SIGKILL)
+            Command.shell = None
+            raise OSError(f"no response within {timeout_seconds} s")
         status, error = self.shell.stdout.readline().decode(errors="replace").split(" ", 1)
         if status != "0":
             raise OSError(error.strip() or f"exit code {status}")
@@ -76,14 +91,16 @@ class Command:
 
 
 class Http:
-    def __init__(self, connection):
+    def __init__(self, connection, server):
         import http.client
         import ssl
         import urllib.parse
 
-        url = urllib.parse.urlsplit(config["target"])
+        url = urllib.parse.urlsplit(get_target(server))
         self.path = (url.path or "/") + ("?" + url.query if url.query else "")
-        self.response_timeout_seconds = 5 if connection == "new" else None
+        # A client that chooses its own server must give up on one that hangs.
+        has_timeout = connection == "new" or server
+        self.response_timeout_seconds = 5 if has_timeout else None
         # The timeout allows one retransmission of the SYN.
         if url.scheme == "http":
             self.server = http.client.HTTPConnection(url.netloc, timeout=1.5)
@@ -110,13 +127,17 @@ class Http:
 
         if self.server.sock is None:
             self.connect()
+        path = self.path.replace("$record", str(record))
+        content = config.get("body", "").replace("$record", str(record)).encode() or None
+        headers = {"Content-Type": "application/json"} if content and content[:1] in b"{[" else {}
         try:
-            self.server.request("GET", self.path.replace("$record", str(record)))
+            method = config.get("method", "POST" if content else "GET")
+            self.server.request(method, path, content, headers)
             response = self.server.getresponse()
             body = response.read()
         except http.client.HTTPException as error:
             raise OSError(str(error)) from error
-        if response.status >= 400:
+        if response.status >= 300:
             raise OSError(f"HTTP {response.status} {response.reason}")
         expected = config.get("contains", "").replace("$record", str(record))
         if expected.encode() not in body:
@@ -132,7 +153,7 @@ class Nfs:
     directory = "/mnt/halab-client"
     mount_lock = threading.Lock()
 
-    def __init__(self, connection):
+    def __init__(self, connection, _server):
         with self.mount_lock, open("/proc/mounts") as mounts:
             if f" {self.directory} " not in mounts.read():
                 self.mount()
@@ -168,7 +189,7 @@ class Postgresql:
 
     libpq = None
 
-    def __init__(self, _connection):
+    def __init__(self, _connection, server):
         import ctypes
 
         class Pointer(ctypes.c_void_p):
@@ -184,7 +205,7 @@ class Postgresql:
             f"connect_timeout=4 gssencmode=disable tcp_user_timeout={USER_TIMEOUT_MS} "
             f"keepalives_idle={KEEPALIVE_SECONDS} keepalives_interval={KEEPALIVE_SECONDS} "
         )
-        self.server = self.libpq.PQconnectdb((defaults + config["target"]).encode())
+        self.server = self.libpq.PQconnectdb((defaults + get_target(server)).encode())
 
     def execute(self, sql):
         """Returns the first column of the result."""
@@ -225,15 +246,19 @@ connection_types = {"write": Command, "http": Http, "nfs": Nfs, "postgresql": Po
 def send_requests(connection):
     previous = time.monotonic()
     service = None
+    servers = list(config.get("servers", [""]))
     while True:
-        record, error = create_record(), None
+        record, error, server = create_record(), None, servers[0]
         try:
-            service = service or connection_types[config["kind"]](connection)
+            service = service or connection_types[config["kind"]](connection, server)
             service.write(record)
         except OSError as cause:
             error = cause.strerror or str(cause)
+            servers.append(servers.pop(0))
         now = time.monotonic()
-        log(time.time(), record, now - previous, connection, error)
+        is_chosen = server and "server" in config["target"]
+        series = f"{connection}@{server}" if is_chosen else connection
+        log(time.time(), record, now - previous, series, error)
         previous = now
         if service and (error is not None or connection == "new"):
             try:
@@ -277,7 +302,7 @@ def exit_after_error(failure):
 
 if sys.argv[1] == "read":
     try:
-        connection_types[config["kind"]]("new").read()
+        connection_types[config["kind"]]("new", os.environ.get("server", "")).read()
     except OSError as cause:
         sys.exit(" ".join(str(cause).split()))
 else:

@@ -4,10 +4,13 @@ import type { FaultKind } from '../kind.ts';
 import { block } from './block.ts';
 import { blockIn } from './block-in.ts';
 import { blockOut } from './block-out.ts';
+import { blockPort } from './block-port.ts';
 import { blockReplication } from './block-replication.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { detachDisk } from './detach-disk.ts';
+import { failBmc } from './fail-bmc.ts';
+import { failDisk } from './fail-disk.ts';
 import { fillDisk } from './fill-disk.ts';
 import { freezeService } from './freeze-service.ts';
 import { hang } from './hang.ts';
@@ -19,9 +22,11 @@ import { killExecd } from './kill-execd.ts';
 import { killFenced } from './kill-fenced.ts';
 import { killService } from './kill-service.ts';
 import { loss } from './loss.ts';
+import { partition } from './partition.ts';
 import { powerOff } from './power-off.ts';
 import { reboot } from './reboot.ts';
 import { script } from './script.ts';
+import { shootOut } from './shoot-out.ts';
 import { slowStop } from './slow-stop.ts';
 import { stopResource } from './stop-resource.ts';
 import { stopService } from './stop-service.ts';
@@ -37,7 +42,11 @@ const kinds = [
   block,
   blockIn,
   blockOut,
+  blockPort,
   blockReplication,
+  partition,
+  shootOut,
+  failBmc,
   delay,
   loss,
   killCorosync,
@@ -47,6 +56,7 @@ const kinds = [
   killFenced,
   killAttrd,
   fillDisk,
+  failDisk,
   stopService,
   killService,
   freezeService,

@@ -84,6 +84,38 @@ mistakes:
       run: sed -i s/resource-and-stonith/dont-care/ /etc/drbd.d/r0.res; drbdadm adjust r0
     trial: stale-standby
     finding: lost-writes
+  # Pacemaker Explained, "Fencing": two nodes with separate devices can fence each other.
+  no-fencing-delay:
+    scenario: pair
+    change:
+      on: a
+      run: crm_attribute --name priority-fencing-delay --delete
+    trial: fence-race
+    finding: fencing
+  # Pacemaker Explained, "Fencing": a device must not share the power of its target.
+  only-a-bmc:
+    scenario: pair
+    change:
+      on: a
+      run: cibadmin --delete-all --force --xpath "//fencing-level[@devices='pdu']"
+    trial: power-off-with-bmc
+    finding: outage
+  # https://github.com/centreon/centreon-documentation/pull/871
+  switchover-leaves-ban:
+    scenario: pair
+    change:
+      on: nodes
+      run: sed -i /--clear/d /usr/local/sbin/switch-over
+    trial: switchover-then-power-off
+    finding: outage
+  # https://github.com/ClusterLabs/resource-agents/issues/835
+  mountd-not-monitored:
+    scenario: pair
+    change:
+      on: a
+      run: cibadmin --delete --xpath "//primitive[@id='mountd']/operations"
+    trial: kill-service
+    finding: outage
 
 # Settings that must lengthen one `phase` of a trial by about `seconds`, and no other phase. The
 # report must name the `cause`.

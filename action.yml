@@ -1,5 +1,5 @@
 name: halab smoke
-description: Runs halab lessons with their solutions on VMs and reports the results. See docs/ci/index.md
+description: Runs halab lessons with their solutions, or a scenario, on VMs and reports the results. See docs/ci/index.md
 inputs:
   course:
     description: 'The course to test: a name from "halab courses", or a ./DIRECTORY or FILE.tar.gz in your checkout'
@@ -11,11 +11,17 @@ inputs:
     description: 'The cluster tool that the solutions use: pcs or crmsh'
     default: pcs
   shard:
-    description: The share of the lessons to run, such as 1/4
+    description: The share of the lessons or trials to run, such as 1/4
     default: 1/1
   reporter:
     description: 'Space-separated report formats: tap, junit or json. FORMAT:FILE writes to a file'
     default: tap junit:halab.xml
+  scenario:
+    description: A scenario file in your checkout, or a built-in name. It runs instead of lessons, and its reports go to halab-results
+    default: ''
+  trials:
+    description: 'The trials of the scenario: "quick", or ids separated by commas. The default is all trials'
+    default: ''
 runs:
   using: composite
   steps:
@@ -48,7 +54,19 @@ runs:
       with:
         path: ${{ env.HALAB_HOME || '~/.local/share/halab' }}/boxes
         key: halab-box-${{ steps.box.outputs.hash }}
+    - name: Run the scenario
+      if: inputs.scenario != ''
+      shell: bash
+      env:
+        SCENARIO: ${{ inputs.scenario }}
+        TRIALS: ${{ inputs.trials }}
+        SHARD: ${{ inputs.shard }}
+      run: |
+        if [ "$TRIALS" = quick ]; then selection=--quick; else selection="--trial=${TRIALS:-*}"; fi
+        node "$GITHUB_ACTION_PATH/dist/main.js" --yes scenario run --no-keep --output halab-results \
+          --shard "$SHARD" "$selection" -- "$SCENARIO"
     - name: Run the lessons
+      if: inputs.scenario == ''
       shell: bash
       env:
         COURSE: ${{ inputs.course }}

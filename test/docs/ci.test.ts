@@ -85,11 +85,11 @@ it("halab's own workflow runs the full sweeps", () => {
 
 describe('the GitHub action', () => {
   const { inputs, runs } = readYaml('action.yml');
-  const [, install, box, , smoke] = runs.steps;
+  const [, install, box, , scenario, smoke] = runs.steps;
   /** Returns the step's environment for the given inputs, with defaults for the others. */
-  const buildEnv = (overrides: Record<string, string> = {}): Record<string, string> =>
+  const buildEnv = (overrides: Record<string, string> = {}, step = smoke): Record<string, string> =>
     Object.fromEntries(
-      Object.entries<string>(smoke.env).map(([name, expression]) => {
+      Object.entries<string>(step.env).map(([name, expression]) => {
         const input = /^\$\{\{ inputs\.(\w+) \}\}$/.exec(expression)?.[1] ?? '';
         return [name, overrides[input] ?? inputs[input].default];
       }),
@@ -108,6 +108,18 @@ describe('the GitHub action', () => {
       expect([...keys]).toEqual([key, key]);
     },
   );
+
+  it.each([
+    ['', { trial: ['*'] }],
+    ['quick', { quick: true }],
+    ['control,pause-*', { trial: ['control', 'pause-*'] }],
+  ])('runs a scenario with the trials "%s"', async (trials, options) => {
+    const env = buildEnv({ scenario: 'my web.yaml', trials }, scenario);
+    expect(await parseCommand(runScript(scenario.run, env).slice(1))).toMatchObject([
+      'my web.yaml',
+      { ...options, keep: false },
+    ]);
+  });
 
   it('runs all lessons unless some are named', async () => {
     const defaults = await parseCommand(runScript(smoke.run, buildEnv()).slice(1));

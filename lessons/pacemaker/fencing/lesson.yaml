@@ -2,7 +2,7 @@
 format: 1
 id: fencing
 title: Fencing (STONITH)
-minutes: 65
+minutes: 70
 machines: 2
 requires: [split-brain]
 start:
@@ -179,6 +179,43 @@ tasks:
           grep -av 'state is now lost' $log.kept > $log
         redo: mv /var/log/pacemaker/pacemaker.log.kept /var/log/pacemaker/pacemaker.log
 drills:
+  - id: shoot-out
+    title: Both nodes fence at the same moment
+    question:
+      text: Each node asks the other's BMC to cut the power. Which nodes lose power?
+      choices:
+        - Neither node
+        - Only one node
+        - Both nodes
+      answer: Both nodes
+    follows: try
+    active: { agent: "ocf:heartbeat:apache" }
+    fault: { kind: shoot-out, on: "{{active}}" }
+    outage: { command: "busybox wget -q -T 1 -O /dev/null http://{{vname}}/", from: storage, maxSeconds: 400, minSeconds: 10 }
+    timeout: 400
+    then:
+      - command:
+          description: The active node has rebooted, which removed the fault's firewall rules
+          on: nodes
+          run: "! nft list tables | grep halab_fault"
+      - use: apache-running
+    # The node that dies last may promote its older copy of the disk first.
+    repair:
+      - on: nodes
+        run: "{{run wait-for-both-nodes.sh}}"
+      - on: nodes
+        run: "{{run discard-secondary-changes.sh}}"
+      - on: nodes
+        run: "{{run reconnect-primary.sh}}"
+      - on: all
+        run: |
+          # Records that this drill has lost do not count for the later drills.
+          : > /var/lib/customer/acknowledged
+    after:
+      - membership: { nodes: all, quorate: true }
+      - online: { nodes: all, dc: true }
+      - use: drbd-in-sync
+      - use: apache-running
   - id: deaf
     title: The nodes cannot reach each other
     question:

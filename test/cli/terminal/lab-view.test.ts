@@ -4,6 +4,7 @@ import type { Activity } from '../../../src/app/live/activity.ts';
 import type { LabView } from '../../../src/app/live/lab-view.ts';
 import { renderLabView } from '../../../src/cli/terminal/lab-view.ts';
 import { createStyle } from '../../../src/cli/terminal/style.ts';
+import { markDrillPassed } from '../../../src/course/progress/progress.ts';
 import { topologyViews } from '../../app/live/topology-views.ts';
 import {
   ago,
@@ -78,7 +79,13 @@ const views: Readonly<Record<string, LabView>> = {
     client: samples('||||||||   '),
   }),
   crowded: buildTestView(recordedState('fencing-race-without-1'), {
-    progress: progressAt('fencing', 'race'),
+    progress: markDrillPassed(
+      progressAt('fencing', 'race'),
+      'fencing',
+      'shoot-out',
+      null,
+      new Date(),
+    ),
     client: samples('|'.repeat(200)),
   }),
   'crowded-after-a-drill': buildTestView(

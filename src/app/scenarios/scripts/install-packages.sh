@@ -12,5 +12,5 @@ apt-get -q update
 install=(apt-get -q install --yes --no-install-recommends --no-remove)
 "${install[@]}" --no-upgrade "${names[@]}"
 # --no-upgrade also ignores the version of a package that is installed already.
-mapfile -t pinned < <(printf '%s\n' "${names[@]}" | grep =)
+mapfile -t pinned < <(printf '%s\n' "${names[@]}" | grep '=')
 [ "${#pinned[@]}" = 0 ] || "${install[@]}" --allow-downgrades "${pinned[@]}"

@@ -27,6 +27,7 @@ interface CourseLab extends CourseTarget {
     readonly name: string;
     readonly course: string;
     readonly purpose?: string | undefined;
+    readonly pendingClone?: unknown;
     readonly topology: Topology;
   };
 }
@@ -47,8 +48,9 @@ export const getCourseCacheDir = (): string => join(getHalabHome(), 'cache', 'co
  * declares another topology than the lab has.
  */
 export async function loadLabCourse(lab: CourseLab): Promise<Course> {
-  const { name } = lab.state;
-  if (runsScenario(lab.state)) throw createScenarioLabError(name);
+  const { name, pendingClone } = lab.state;
+  // A scenario with "from" solves lessons while it builds its image.
+  if (runsScenario(lab.state) && !pendingClone) throw createScenarioLabError(name);
   const nodes = lab.machines.filter(({ role }) => role === 'node');
   const memory = Math.min(...nodes.map(({ memoryMiB }) => memoryMiB));
   const cached = await loadCachedCourse(getCourseDir(lab.state.course), lab);

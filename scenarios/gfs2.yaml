@@ -27,7 +27,11 @@ client:
   read: curl -fsS -m 20 http://{{vip}}/
   intervalSeconds: 0.5
 active: { address: "{{vip}}" }
-services: [{ process: dlm_controld }]
+services: [{ process: dlm_controld, on: nodes }]
+data: { path: /srv/shared, shared: true }
+switchover: pcs resource move vip
+# The nodes share a remote disk, so they replicate nothing. The trial lose-disk makes it fail.
+skip: [fail-disk-active, "*stale-*"]
 healthy: timeout 20 ls /srv/shared/records.txt
 # The monitors run once a minute.
 holdSeconds: 70

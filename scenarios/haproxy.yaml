@@ -3,7 +3,8 @@ title: HAProxy on a keepalived pair
 from: { course: load-balancing, lessons: [haproxy] }
 client: { http: "http://{{vip}}/" }
 active: { address: "{{vip}}" }
-services: [{ unit: haproxy }]
+services: [{ unit: haproxy, on: nodes, port: 80 }]
+switchover: systemctl stop keepalived; sleep 5; systemctl start keepalived
 holdSeconds: 15
 # A request to a back end that has just died waits for "timeout server", which is 30 s.
 expect: { maxOutageSeconds: 35 }

@@ -25,8 +25,16 @@ client:
   read: curl -fsS -m 20 http://{{vip}}/records.txt
   intervalSeconds: 0.4
 active: { address: "{{vip}}" }
-services: [{ unit: apache2 }]
+services: [{ unit: apache2, port: 80 }]
+data: { path: /srv/data, shared: true }
+switchover: /usr/share/heartbeat/hb_standby
 expect: { maxOutageSeconds: 75 }
+# After a split brain, node2 gives up its changes. Heartbeat then starts with DRBD connected.
+repair:
+  - { on: nodes, run: systemctl stop heartbeat; drbdadm disconnect r0 }
+  - { on: node2, run: drbdadm connect --discard-my-data r0 }
+  - { on: node1, run: drbdadm connect r0 }
+  - { on: nodes, run: drbdadm wait-sync r0; systemctl start heartbeat }
 limits:
   - trials: [isolate-active, isolate-standby, pause-active]
     findings: [two-active, lost-writes, no-recovery, failback]

@@ -6,7 +6,8 @@ setup:
   - { on: client, run: "systemctl stop download@{{vip2}}" }
 client: { http: "http://{{vip2}}/" }
 active: { address: "{{vip2}}" }
-services: [{ unit: keepalived }]
+services: [{ unit: keepalived, on: nodes, port: 80 }]
+switchover: systemctl stop keepalived; sleep 5; systemctl start keepalived
 holdSeconds: 15
 expect: { maxOutageSeconds: 30 }
 limits:

@@ -1,7 +1,7 @@
 # An example that no lesson builds. etcd and the database trust the lab's network, so add TLS and
 # authentication before you use it elsewhere.
 format: 1
-title: PostgreSQL with synchronous replication, Patroni and etcd
+title: PostgreSQL with synchronous replication, Patroni, etcd and HAProxy
 topology:
   networks: [cluster]
   addons: [postgresql]
@@ -15,20 +15,21 @@ packages:
 files:
   - { from: etcd.conf, to: /etc/default/etcd }
   - { from: patroni.conf, to: /etc/patroni/config.yml }
+  - { from: patroni-haproxy.cfg, to: /etc/haproxy/haproxy.cfg, on: client }
 setup:
   # Debian starts each etcd as a cluster of its own.
   - { on: nodes, run: systemctl stop etcd; rm -rf /var/lib/etcd/default }
   - { on: nodes, run: systemctl enable --now etcd patroni }
+  - { on: client, run: systemctl enable --now haproxy }
 client:
-  # libpq tries each host until it finds the primary, so the design needs no virtual IP address.
-  postgresql: host=db1,db2,db3 target_session_attrs=primary connect_timeout=2 user=postgres
+  postgresql: host=127.0.0.1 user=postgres
   intervalSeconds: 0.5
 active:
   # psql is too slow for this test. A power failure leaves postmaster.pid, but not the socket.
   command: >-
     cd /var/lib/postgresql/data && [ ! -e standby.signal ] && [ -S /run/postgresql/.s.PGSQL.5432 ] &&
     [[ $(< postmaster.pid) == *ready* ]]
-services: [{ process: postgres }]
+services: [{ process: postgres }, { unit: patroni, port: 8008 }]
 # Patroni promotes only a standby that etcd lists as synchronous.
 healthy: |
   curl -fsS -m 10 http://localhost:8008/patroni |

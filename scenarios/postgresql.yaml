@@ -18,7 +18,9 @@ setup:
         local-sql <<< 'CREATE TABLE halab_records (record bigint); GRANT ALL ON halab_records TO shop'
 client: { postgresql: "host={{vip2}} user=shop dbname=postgres", intervalSeconds: 0.5 }
 active: { address: "{{vip2}}" }
-services: [{ process: postgres }]
+services: [{ process: postgres, on: nodes, port: 5432 }]
+data: { path: /var/lib/postgresql/data }
+switchover: pcs resource move db-clone --promoted
 healthy: |
   local-sql <<END | grep -x t
   SELECT pg_is_in_recovery() OR count(*) = 2 FROM pg_stat_get_wal_senders() WHERE state = 'streaming'

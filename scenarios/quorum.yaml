@@ -10,7 +10,9 @@ client:
   read: curl -fsS -m 20 http://{{vip}}/records/all.txt
   intervalSeconds: 0.4
 active: { address: "{{vip}}" }
-services: [{ process: apache2 }]
+services: [{ process: apache2, port: 80 }]
+data: { path: /srv/data, shared: true }
+switchover: pcs resource move web
 healthy: "corosync-quorumtool | grep 'Total votes: *3'"
 expect: { maxOutageSeconds: 120, maxRecoverySeconds: 300 }
 trials:

@@ -2,12 +2,12 @@
 //
 // Usage: node --import tsx test/e2e/scenarios.ts DIRECTORY [VARIANT...]
 //
-// DIRECTORY receives the reports. A trial does not run again while its result there is still valid.
+// DIRECTORY receives the reports. A trial does not run again while it has a valid verdict there.
 // Each variant runs one trial of the default plan, with and without its change. To look for false
 // alarms in the other trials, run the correct scenarios with `halab scenario run`.
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { $ } from 'zx';
@@ -17,6 +17,7 @@ import type { TrialResult } from '../../src/app/scenarios/results.ts';
 import { hashConditions } from '../../src/app/scenarios/run.ts';
 import { formatBreakdown } from '../../src/cluster/outage/phases.ts';
 import { loadScenario } from '../../src/course/scenario/load.ts';
+import type { ScenarioTrial } from '../../src/course/scenario/schema.ts';
 import { OUTAGE_PHASES, type OutagePhase } from '../../src/util/events.ts';
 import { mainScript, packageRoot, scenariosDir } from '../../src/util/paths.ts';
 import { findLongest } from '../../src/util/period.ts';
@@ -65,8 +66,9 @@ function writeScenario(name: string): string {
       return { ...original, id, steps };
     });
   const content = parse(readFileSync(source, 'utf8'));
-  const file = join(dir, `${name}.yaml`);
-  mkdirSync(dir, { recursive: true });
+  const file = join(dir, 'sources', name, `${name}.yaml`);
+  // A scenario can use the files next to it.
+  cpSync(dirname(source), dirname(file), { recursive: true });
   writeFileSync(file, stringify({ ...content, trials: [...(content.trials ?? []), ...trials] }));
   return file;
 }
@@ -77,19 +79,24 @@ async function runMissingTrials(name: string): Promise<void> {
     scenario === name ? [id, trial] : [],
   );
   const scenario = loadScenario(file);
-  const isStale = readReport(join(dir, name))?.conditions !== hashConditions(scenario, 'scenario');
+  const lab = `variants-${name}`;
+  const isStale = readReport(join(dir, name))?.conditions !== hashConditions(scenario, lab);
+  const hasVerdict = (trial: ScenarioTrial): boolean => {
+    const result = findResult(name, trial.id);
+    return (
+      isDeepStrictEqual(result?.trial, hideCommands(trial)) &&
+      !['error', 'inconclusive'].includes(result?.status ?? '')
+    );
+  };
   const ids = scenario.trials
-    .filter(
-      (trial) =>
-        isStale || !isDeepStrictEqual(findResult(name, trial.id)?.trial, hideCommands(trial)),
-    )
+    .filter((trial) => isStale || !hasVerdict(trial))
     .map(({ id }) => id)
     .filter((id) => needed.includes(id));
   if (ids.length === 0) return;
   const options = ['--trial', ids.join(','), '--no-keep', '--output', join(dir, name)];
   // The trials of the mistakes fail, so the reports decide instead of the exit code.
   const run = $({ stdio: 'inherit', nothrow: true });
-  await run`${process.execPath} ${mainScript} scenario run ${file} ${options}`;
+  await run`${process.execPath} ${mainScript} --lab ${lab} scenario run ${file} ${options}`;
 }
 
 function verifyMistake(

@@ -50,10 +50,9 @@ setup:
       primitive bmc stonith:fence_virt params serial_device=/dev/ttyS1 pcmk_host_map="a:halab_a;b:halab_b"
       primitive pdu stonith:fence_virt params serial_device=/dev/ttyS1 pcmk_host_map="a:pdu_a;b:pdu_b"
       fencing_topology a: bmc pdu b: bmc pdu
-      primitive nfs systemd:nfs-server op monitor interval=30s
-      primitive mountd systemd:nfs-mountd op monitor interval=10s
+      primitive nfs nfsserver op monitor interval=20s timeout=60s op start timeout=120s op stop timeout=120s
       primitive vip IPaddr2 params ip={{vip}} cidr_netmask={{prefix}} op monitor interval=30s meta priority=1
-      group service nfs mountd vip
+      group service nfs vip
       commit
       END
 # Each request asks rpc.mountd for the exports, as a new NFSv3 client would.
@@ -62,4 +61,4 @@ active: { address: "{{vip}}" }
 services: [{ process: rpc.mountd }]
 switchover: /usr/local/sbin/switch-over
 holdSeconds: 20
-expect: { maxOutageSeconds: 60, maxRecoverySeconds: 150 }
+expect: { maxOutageSeconds: 100, maxRecoverySeconds: 180 }

@@ -109,13 +109,38 @@ mistakes:
     trial: switchover-then-power-off
     finding: outage
   # https://github.com/ClusterLabs/resource-agents/issues/835
+  # Debian 13's nfsserver agent checks rpc.mountd, so the change removes that check.
   mountd-not-monitored:
     scenario: pair
     change:
-      on: a
-      run: cibadmin --delete --xpath "//primitive[@id='mountd']/operations"
+      on: nodes
+      run: sed -i '/ps axww.*pc.mountd/c true' /usr/lib/ocf/resource.d/heartbeat/nfsserver
     trial: kill-service
     finding: outage
+  # https://github.com/patroni/patroni/issues/2263
+  proxy-asks-only-patroni:
+    scenario: patroni
+    change:
+      on: client
+      run: sed -i /use_backend/d /etc/haproxy/haproxy.cfg; systemctl restart haproxy
+    trial: block-port-8008
+    finding: outage
+  # https://github.com/mariadb-corporation/mysql-wsrep/issues/281
+  binary-log-waits-for-space:
+    scenario: galera
+    change:
+      on: standby
+      run: printf 'log_bin\nlog_slave_updates\n' >> /etc/mysql/mariadb.conf.d/99-galera.cnf; systemctl restart mariadb
+    trial: fill-disk-standby
+    finding: outage
+  # https://github.com/redis/redis/issues/12570
+  stale-master-returns-first:
+    scenario: sentinels
+    change:
+      on: nodes
+      run: sed -i '/^until/,/role=/d' /usr/local/sbin/start-redis; sync
+    trial: power-off-in-turn
+    finding: lost-writes
 
 # Settings that must lengthen one `phase` of a trial by about `seconds`, and no other phase. The
 # report must name the `cause`.

@@ -78,8 +78,11 @@ export async function addFault(
   await kind.inject(createContext(cluster, fault));
 }
 
-const isOff = async ({ engine }: Cluster, machine: string): Promise<boolean> =>
-  (await engine.getStates())[machine] === 'off';
+/** A machine is also off for a moment while the fence device reboots it. */
+async function staysOff({ engine }: Cluster, machine: string): Promise<boolean> {
+  const isOn = async () => (await engine.getStates())[machine] !== 'off' || null;
+  return (await waitFor(isOn, { timeoutMs: 5000, intervalMs: 500 })) === null;
+}
 
 /**
  * Returns a sentence about the first of some faults that has had no effect, or null.
@@ -113,7 +116,7 @@ export async function endFaults(
       .map((unit) => `systemctl is-enabled ${unit} && systemctl start ${unit}`)
       .join('\n');
     const hasRun = async () =>
-      (await isOff(cluster, machine)) ||
+      (await staysOff(cluster, machine)) ||
       (
         await cluster.shell.runAsRoot(machine, `${revertScript}\n${start}`, {
           timeoutMs: 60_000,
@@ -129,7 +132,7 @@ export async function endFaults(
   // Remove the faults first, so that a machine that is fenced from now on boots with all its links.
   forgetFaults(cluster, faults);
   for (const fault of faults.toReversed())
-    if (fault.kind === 'power-off' || !(await isOff(cluster, machine)))
+    if (fault.kind === 'power-off' || !(await staysOff(cluster, machine)))
       await getFaultKind(fault.kind).revert({ ...createContext(cluster, fault), waitForRecovery });
   return hasAnswered;
 }

@@ -245,6 +245,34 @@ it('reports an error if a rule has dropped no packet, and ends the fault', async
   expect([countPowerCuts(), countCalls('nft delete')]).toEqual([0, 1]);
 });
 
+it('ends the fault of a node that the fence device is just rebooting', async () => {
+  let offAtMs: number | null = null;
+  memory.beforeCall = (call) => {
+    if (!call.includes('reboot-me')) return;
+    offAtMs = Date.now();
+    Object.defineProperty(memory.power, 'node2', {
+      get: () => (Date.now() - (offAtMs ?? 0) < 2000 ? 'off' : 'running'),
+      set: () => {},
+    });
+  };
+  await runSteps([
+    { fault: 'partition', on: 'node2', seconds: 0 },
+    { run: 'reboot-me', on: 'node1', seconds: 0 },
+  ]);
+  expect([offAtMs, countCalls('nft delete')]).toEqual([expect.any(Number), 1]);
+});
+
+it('builds its image from the solutions of lessons', { tags: 'slow' }, async () => {
+  const { from, topology } = loadScenario('drbd-web');
+  const lessons = from && { ...from, lessons: ['node-setup'] };
+  memory.beforeCall = (call) => {
+    if (call.includes('/etc/hosts')) throw new HalabError('The solution has begun.');
+  };
+  await expect(runSteps([], { from: lessons, topology })).rejects.toThrow(
+    'The solution has begun.',
+  );
+});
+
 it('reports the second fencing after one fault', { tags: 'slow' }, async () => {
   cluster.reaction = 'fence';
   const { results } = await runSteps([{ fault: 'partition', on: 'active' }]);

@@ -9,16 +9,16 @@ export const findLinkTo = ({ links }: Machine, address: string): Link | undefine
   links.find(({ ip }) => ip !== null && dropHostOctet(ip) === dropHostOctet(address));
 
 /**
- * Returns the addresses that a machine has on the lab's networks besides its own. They show where
- * the service runs in a cluster without a resource manager, such as one that uses keepalived.
+ * Lists each address that a node has on the lab's networks besides its own, with that node. These
+ * show where the service runs in a cluster without a resource manager, such as keepalived's.
  */
-export function getVirtualAddresses(state: ClusterState, machine: Machine): string[] {
-  const observed = state.machines[machine.name];
-  if (observed?.reachable !== true) return [];
-  return observed.addresses
-    .filter(({ device, ip }) => device !== 'lo' && (findLinkTo(machine, ip)?.ip ?? ip) !== ip)
-    .map(({ ip }) => ip);
-}
+export const listVirtualAddresses = (state: ClusterState, machines: readonly Machine[]) =>
+  machines.flatMap((machine) => {
+    const observed = state.machines[machine.name];
+    return (machine.role === 'node' && observed?.reachable ? observed.addresses : [])
+      .filter(({ device, ip }) => device !== 'lo' && (findLinkTo(machine, ip)?.ip ?? ip) !== ip)
+      .map(({ ip }) => [ip, machine.name] as const);
+  });
 
 /** Returns true if a reachable machine runs Pacemaker or has a Heartbeat configuration. */
 export const hasResourceManager = ({ machines }: ClusterState): boolean =>

@@ -3,7 +3,7 @@ import { getReachableMachines } from '../checks/machines.ts';
 import type { RunningResource } from '../cluster/pacemaker-state.ts';
 import { findGroupHolders } from '../cluster/stacks/heartbeat/status.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import { getVirtualAddresses, hasResourceManager } from '../cluster/virtual-addresses.ts';
+import { hasResourceManager, listVirtualAddresses } from '../cluster/virtual-addresses.ts';
 import type { Machine } from '../lab/state/machine.ts';
 
 /**
@@ -46,8 +46,6 @@ export function findServiceNode(state: ClusterState, machines: readonly Machine[
  */
 function findVirtualAddressNode(state: ClusterState, machines: readonly Machine[]): string | null {
   if (hasResourceManager(state)) return null;
-  const holders = machines
-    .filter(({ role }) => role === 'node')
-    .flatMap((node) => getVirtualAddresses(state, node).map((ip) => ({ ip, name: node.name })));
-  return holders.toSorted((a, b) => a.ip.localeCompare(b.ip))[0]?.name ?? null;
+  const holders = listVirtualAddresses(state, machines);
+  return holders.toSorted(([a], [b]) => a.localeCompare(b))[0]?.[1] ?? null;
 }

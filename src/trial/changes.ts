@@ -2,7 +2,7 @@ import { getNodeNames, getReachableMachines } from '../checks/machines.ts';
 import type { Fencing, PacemakerStatus } from '../cluster/pacemaker-state.ts';
 import { findGroupHolders, getGroupAddresses } from '../cluster/stacks/heartbeat/status.ts';
 import type { ClusterState } from '../cluster/state.ts';
-import { getVirtualAddresses, hasResourceManager } from '../cluster/virtual-addresses.ts';
+import { hasResourceManager, listVirtualAddresses } from '../cluster/virtual-addresses.ts';
 import type { Machine } from '../lab/state/machine.ts';
 import { formatList } from '../util/format-list.ts';
 
@@ -36,10 +36,7 @@ export function getStatus(state: ClusterState, faulty: string): PacemakerStatus 
  * because they do not move. A promoted instance is included, because its role does.
  */
 function listServices(state: ClusterState, { machines, machine }: Comparison) {
-  if (!hasResourceManager(state))
-    return machines
-      .filter(({ role }) => role === 'node')
-      .flatMap((node) => getVirtualAddresses(state, node).map((ip) => [ip, node.name] as const));
+  if (!hasResourceManager(state)) return listVirtualAddresses(state, machines);
   const reachable = getReachableMachines(state);
   const groups = reachable
     .flatMap(({ heartbeat }) => heartbeat?.haresources?.groups ?? [])

@@ -56,7 +56,8 @@ function getLastActiveNode({ measurement, servingNodes }: TrialContext): string 
   if (!measurement?.activity) return servingNodes.at(-1);
   const { periods, listNodes, count } = measurement.activity;
   const active = listNodes('active');
-  if (count > 1 && active.includes(measurement.getServer())) return measurement.getServer();
+  const server = count > 1 ? measurement.getServer() : '';
+  if (active.includes(server) || (server !== '' && active.length === 0)) return server;
   return (periods.findLast(({ node }) => active.includes(node)) ?? periods.at(-1))?.node;
 }
 

@@ -69,7 +69,8 @@ export async function startMeasurement(
       for (const name of listReadServers(spec))
         copies.set(name, await raceWithAbort(() => client.readRecords(name), signal));
       result = compareRecords(view.samples, copies);
-      return result.hasDiverged ? null : true;
+      // A server may only lag.
+      return result.lost.length + result.inconsistencies.length === 0 || null;
     };
     const keepReason = (reason: string): void => {
       result = reason;

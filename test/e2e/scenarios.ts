@@ -51,7 +51,7 @@ const selected = variants.filter(({ id }) => names.length === 0 || names.include
 const dir = resolve(dirArgument);
 
 const findResult = (scenario: string, id: string) =>
-  readReport(join(dir, scenario))?.results.find(({ trial }) => trial.id === id);
+  readReport(join(dir, scenario))?.results.findLast(({ trial }) => trial.id === id);
 
 /** Copies a scenario, and adds a trial for each variant. All variants thus share one image. */
 function writeScenario(name: string): string {

@@ -1,5 +1,10 @@
+import { getNodeNames } from '../../checks/machines.ts';
 import type { FenceEvent } from '../../lab/engine/engine.ts';
+import type { Machine } from '../../lab/state/machine.ts';
 import type { TrialEvent } from '../../trial/evidence.ts';
+
+type Fault = NonNullable<TrialEvent['fault']>;
+type Machines = readonly Pick<Machine, 'name' | 'role'>[];
 
 /** The name of a step that only moves the service. */
 export const SWITCHOVER = 'switchover';
@@ -11,36 +16,36 @@ const NETWORK_KINDS = /^(unplug|partition|shoot-out|block.*|delay|loss)$/;
 
 const isCommand = (kind: string): boolean => kind.startsWith('command');
 
-/** Returns the nodes whose fencing a fault on one machine can justify. */
-function listCandidates(kind: string, machine: string, nodes: readonly string[]) {
+/** Returns the nodes from which each fencing can choose that a fault justifies. */
+function listAllowances({ kind, machines: targets }: Fault, machines: Machines) {
+  const nodes = getNodeNames(machines);
+  const { role } = machines.find(({ name }) => name === targets[0]) ?? {};
   if (HARMLESS_KINDS.includes(kind)) return [];
-  const isAmbiguous = isCommand(kind) || (NETWORK_KINDS.test(kind) && nodes.length === 2);
-  return isAmbiguous ? nodes : [machine];
+  if (role === 'storage') return nodes.map(() => nodes);
+  if (isCommand(kind)) return [nodes];
+  if (role !== 'node') return [];
+  // After a power failure, the first node to return may fence the others.
+  if (targets.length === nodes.length) return nodes.slice(1).map(() => nodes);
+  return targets.map((node) => (NETWORK_KINDS.test(kind) && nodes.length === 2 ? nodes : [node]));
 }
 
 /**
  * Returns the fencings that no earlier fault justifies. A fault justifies one fencing, so a second
- * one reveals a shoot-out or a fencing loop. The loss of a server justifies one for each node.
+ * one reveals a shoot-out or a fencing loop. The loss of storage justifies one for each node.
  */
-export function listUnjustifiedFencings(
-  events: readonly TrialEvent[],
-  nodes: readonly string[],
-): FenceEvent[] {
-  let allowances: { kind: string; candidates: readonly string[] }[] = [];
+export function listUnjustifiedFencings(events: readonly TrialEvent[], machines: Machines) {
+  let allowances: (readonly string[])[] = [];
+  let areExpiring = false;
   return events
     .toSorted((a, b) => a.at - b.at)
-    .flatMap(({ fault, fence }) => {
-      const { kind = '', machines = [] } = fault ?? {};
-      // A command may only have changed a setting, so it justifies nothing after the next step.
-      if (fault) allowances = allowances.filter((earlier) => !isCommand(earlier.kind));
-      for (const node of machines.flatMap((name) => (nodes.includes(name) ? name : nodes)))
-        allowances.push({ kind, candidates: listCandidates(kind, node, nodes) });
+    .flatMap(({ type, fault, fence }): FenceEvent[] => {
+      if (fault)
+        allowances = [...(areExpiring ? [] : allowances), ...listAllowances(fault, machines)];
+      // After the next fault, an ended one justifies nothing, and neither does a changed setting.
+      if (type !== 'fence') areExpiring = fault === undefined || isCommand(fault.kind);
       if (fence === undefined || fence.action === 'on') return [];
-      const index = allowances.findLastIndex(({ candidates }) =>
-        candidates.includes(fence.machine),
-      );
-      if (index < 0) return [fence];
-      allowances.splice(index, 1);
-      return [];
+      const index = allowances.findLastIndex((nodes) => nodes.includes(fence.machine));
+      if (index >= 0) allowances.splice(index, 1);
+      return index < 0 ? [fence] : [];
     });
 }

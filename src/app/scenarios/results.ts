@@ -128,7 +128,7 @@ const detectors: Record<
   'failed-requests': describeFailedRequests,
   'no-recovery': ({ recoveryProblem }, _, { maxRecoverySeconds }) =>
     recoveryProblem &&
-    `The cluster did not recover within ${maxRecoverySeconds} s after the faults ended. ${recoveryProblem}`,
+    `The cluster did not recover after the faults ended, with a limit of ${maxRecoverySeconds} s. ${recoveryProblem}`,
   failback: describeFailback,
 };
 

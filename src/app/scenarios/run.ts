@@ -201,14 +201,11 @@ async function keepMachines(
     handle.registeredCheckpoints().some((saved) => saved.name === name)
   )
     return null;
-  return warnOnFailure(
-    saveCurrentWork(handle, name, emit).then(() => formatInspectCommand(labName, trial)),
-    (reason) =>
-      emit({
-        type: 'note',
-        code: 'trial-not-kept',
-        text: `The VMs of this trial are not kept. ${reason}`,
-      }),
+  const saved = saveCurrentWork(handle, name, emit).then(() =>
+    formatInspectCommand(labName, trial),
+  );
+  return warnOnFailure(saved, (reason) =>
+    emit({ type: 'note', code: 'trial-not-kept', text: `The VMs are not kept. ${reason}` }),
   );
 }
 

@@ -1,4 +1,3 @@
-import { getNodeNames } from '../../checks/machines.ts';
 import { expandMachineVariables } from '../../course/scenario/files.ts';
 import type { Scenario } from '../../course/scenario/load.ts';
 import {
@@ -99,12 +98,14 @@ export async function verifyClientFails(
   scenario: Scenario,
   options: TrialOptions,
 ) {
-  const { lateSeconds, pauseSeconds } = scenario.client;
+  const { timeoutSeconds = 0, pauseSeconds } = scenario.client;
   // Only the second request is certain to have been sent after the power cut.
-  const waitSeconds = 2 * (lateSeconds + pauseSeconds) + 1;
+  const waitSeconds = 2 * (Math.max(timeoutSeconds, 3) + pauseSeconds) + 1;
   const steps: TrialStep[] = [
     expectWorking(scenario, 1),
     { type: 'fault', kind: 'power-off', on: 'nodes', skipsFlush: true },
+    // A request now fails before halab's timeout, which reveals a command that ignores errors.
+    toRun(scenario.clientMachine, 'ip neighbour flush all', 'The flush of the ARP cache', 'flush'),
     { type: 'wait-for-client', isOver: (_, seconds) => seconds >= waitSeconds },
   ];
   const evidence = await runSteps(cluster, scenario, { steps }, options, false);
@@ -251,7 +252,7 @@ function toMeasurements(
             })),
             inconsistencies: records.inconsistencies,
           },
-    unjustifiedFencings: listUnjustifiedFencings(events, getNodeNames(lab.machines)).map(
+    unjustifiedFencings: listUnjustifiedFencings(events, lab.machines).map(
       (fence) => `${formatFenceEvent(fence)} at ${toTrialTime(Date.parse(fence.at) / 1000)} s`,
     ),
     fenceRaces: events.flatMap(({ fence }) =>

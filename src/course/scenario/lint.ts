@@ -16,7 +16,7 @@ const FATAL_FAULTS: readonly unknown[] = ['power-off', 'crash', 'hang', 'reboot'
 /** Reports a topology that cannot fail over, or on which no client can measure a failover. */
 export function lintMachines(
   yaml: YamlFile,
-  { active }: ScenarioFile,
+  { active, switchover }: ScenarioFile,
   machines: readonly Machine[],
   client: string,
 ): void {
@@ -24,6 +24,8 @@ export function lintMachines(
   const { count = 1, command } = active;
   if (count > 1 && (command ? count > nodes.length : count !== nodes.length))
     yaml.report(['active', 'count'], `expected ${nodes.length}, or fewer and the key "command"`);
+  if (switchover && count === nodes.length)
+    yaml.report(['switchover'], 'the service cannot move, because all nodes are active');
   if (nodes.length < 2)
     yaml.report(['topology', 'machines'], 'expected at least two machines with the role "node"');
   if (client === '')
@@ -80,7 +82,10 @@ export function lintTrialIds(
       reportUnknown(yaml, ['skip', index], pattern, ids);
   const defaultIds = ids.slice(0, ids.length - trials.length);
   if (new Set(defaultIds).size < defaultIds.length)
-    yaml.report(['services'], 'expected services with different names and ports');
+    yaml.report(
+      ['services'],
+      'expected different ports, and names that differ within 20 characters',
+    );
   for (const [index, trial] of trials.entries())
     if (ids.indexOf(trial.id) !== plan.indexOf(trial))
       yaml.report(['trials', index, 'id'], `the plan already has a trial "${trial.id}"`);

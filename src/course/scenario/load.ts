@@ -132,9 +132,11 @@ function readScenario(
   const client = resolveClient(file.client, machines);
   const clientMachine = file.client.on ?? findClientMachine(machines)?.name ?? '';
   const hasData = storesRecords(client);
-  const plan = file.defaultPlan
-    ? deriveDefaultPlan({ ...file, machines, clientMachine, hasData })
-    : [];
+  // Two writers can corrupt data even if halab cannot read it back.
+  const isStateful = hasData || file.data || `${client.target} ${client.body}`.includes('$record');
+  const strictSeconds = file.expect.maxOverlapSeconds ?? (isStateful ? 0 : undefined);
+  const facts = { machines, clientMachine, hasData, mayOverlap: strictSeconds === undefined };
+  const plan = file.defaultPlan ? deriveDefaultPlan({ ...file, ...facts }) : [];
   const trials = [...plan, ...file.trials].filter(
     ({ id }) => !file.skip.some((pattern) => matchesTrial(pattern, id)),
   );
@@ -160,10 +162,7 @@ function readScenario(
     hostInputsHash: hashHostInputs(yaml, file),
     client,
     clientMachine,
-    expect: {
-      ...file.expect,
-      maxOverlapSeconds: file.expect.maxOverlapSeconds ?? (hasData ? 0 : STATELESS_OVERLAP_SECONDS),
-    },
+    expect: { ...file.expect, maxOverlapSeconds: strictSeconds ?? STATELESS_OVERLAP_SECONDS },
     holdSeconds: file.holdSeconds ?? Math.min(DEFAULT_HOLD_SECONDS, file.expect.maxOutageSeconds),
     trials,
   };

@@ -5,11 +5,13 @@ import type { ScenarioFile, ScenarioStep, ScenarioTrial } from './schema.ts';
 
 /** The facts of a scenario from which its default plan derives. */
 interface PlanInputs
-  extends Pick<ScenarioFile, 'services' | 'data' | 'switchover' | 'fenceDevice' | 'expect'> {
+  extends Pick<ScenarioFile, 'services' | 'data' | 'switchover' | 'fenceDevice'> {
   readonly machines: readonly Machine[];
   readonly clientMachine: string;
   /** Whether the client stores records, so that a stale copy of the data can be noticed. */
   readonly hasData: boolean;
+  /** Every VRRP pair has two masters in a partition, which harms only a service that stores data. */
+  readonly mayOverlap: boolean;
 }
 
 /** Long enough for DRBD to give up on its peer (ping-int, drbd.conf(5)) and to write alone. */
@@ -90,22 +92,17 @@ const listExtraLinkTrials = ({ machines }: PlanInputs): ScenarioTrial[] =>
   );
 
 /** Two nodes have only one partition. With BMCs, it is a race, which deserves a second run. */
-function listPartitions({ machines, fenceDevice, hasData, expect }: PlanInputs): ScenarioTrial[] {
-  // Every VRRP pair has two masters in a partition, which harms only a service that stores data.
-  const mayOverlap = !hasData && expect.maxOverlapSeconds === undefined;
+function listPartitions({ machines, fenceDevice, mayOverlap }: PlanInputs): ScenarioTrial[] {
   const define = (id: string, title: string, role: string): ScenarioTrial => ({
     ...defineTrial(id, title, inject('partition', role)),
     mayOverlap,
   });
   const suffix = 'loses the other nodes, but not the client';
   const race = define('fence-race', 'The nodes lose contact, and may fence each other', 'standby');
-  return [
-    define('partition-active', `The active node ${suffix}`, 'active'),
-    ...(hasTwoStandbys(machines)
-      ? [define('partition-standby', `A standby node ${suffix}`, 'standby')]
-      : []),
-    ...(fenceDevice.type === 'bmc' ? [race] : []),
-  ];
+  const active = define('partition-active', `The active node ${suffix}`, 'active');
+  if (hasTwoStandbys(machines))
+    return [active, define('partition-standby', `A standby node ${suffix}`, 'standby')];
+  return fenceDevice.type === 'bmc' ? [active, race] : [active];
 }
 
 type Service = ScenarioFile['services'][number];
@@ -184,9 +181,11 @@ function listMaintenanceTrials({ machines, switchover }: PlanInputs): ScenarioTr
   const rolling = defineTrial('rolling-reboot', 'The nodes reboot in turn', ...reboots.slice(1));
   if (switchover === undefined) return [rolling];
   const move: ScenarioStep = { run: switchover, on: 'active', movesService: true };
+  // If each move leaves a ban, the last one has nowhere to go.
+  const moves = listNodes(machines).flatMap(() => [recover, move]);
   return [
     rolling,
-    defineTrial('switchover-twice', 'A switchover there and back', move, recover, move),
+    defineTrial('switchover-per-node', 'One switchover for each node', ...moves.slice(1)),
     defineTrial(
       'switchover-then-power-off',
       'After a switchover, the active node loses power',

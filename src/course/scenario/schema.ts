@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { createMachineSchema, machineSelectorSchema } from '../../checks/machine-selector.ts';
 import { topologySchema } from '../../lab/state/topology-schema.ts';
-import { clientKinds } from '../../trial/client/spec.ts';
+import { clientKinds, usesServer } from '../../trial/client/spec.ts';
 import { faultNames, getFaultKind, parameterNames } from '../../trial/faults/kinds/index.ts';
 import { idSchema, LESSON_FORMAT, textSchema as text } from '../model/lesson.ts';
 
@@ -127,10 +127,12 @@ const clientSchema = z
     const { ping, http, body = '', postgresql, write, read, servers } = client;
     if (read && (ping || (http && !`${http}${body}`.includes('$record'))))
       refuse('read', '"read" needs a client that writes $record');
-    const usesServer = /\$\{?server\b/.test([http, postgresql, write, read].join(' '));
-    if (servers && !usesServer) refuse('servers', 'neither the requests nor "read" use $server');
-    if (!servers && `${http}${postgresql}`.includes('$server'))
+    if (servers && !usesServer([http, postgresql, write, read].join(' ')))
+      refuse('servers', 'neither the requests nor "read" use $server');
+    if (!servers && usesServer(`${http} ${postgresql}`))
       refuse(http ? 'http' : 'postgresql', '$server needs the key "servers"');
+    // The client logs each ping one interval later, and would seem to have stalled.
+    if (ping && (client.intervalSeconds ?? 0) > 1) refuse('intervalSeconds', 'expected at most 1');
   });
 
 const serviceSchema = z
@@ -257,7 +259,11 @@ export const scenarioFileSchema = z
       )
       .default([]),
   })
-  .check(requireOneOf('topology', 'from'));
+  .check(requireOneOf('topology', 'from'))
+  .refine(({ minBootSeconds = 0, expect }) => minBootSeconds < expect.maxRecoverySeconds, {
+    path: ['minBootSeconds'],
+    error: 'expected less than maxRecoverySeconds, which includes a boot',
+  });
 
 export type ScenarioFile = z.infer<typeof scenarioFileSchema>;
 

@@ -3,12 +3,10 @@ import type { Sample } from './samples.ts';
 
 /** How the records that a service has differ from those that the client has sent. */
 export interface RecordComparison {
-  /** The acknowledged requests whose record no server has. */
+  /** The acknowledged requests whose record is missing on the server that answered last. */
   readonly lost: readonly Sample[];
   /** A sentence for each other kind of damage. */
   readonly inconsistencies: readonly string[];
-  /** True if the servers differ, which may only mean that one of them lags. */
-  readonly hasDiverged: boolean;
 }
 
 /** Returns a sentence about some records, or no sentence if there are none. */
@@ -47,8 +45,10 @@ export function compareRecords(
   });
   const affected = duplicates.filter(({ repeated }) => repeated.length > 0);
   const place = copies.has('') ? '' : ` on ${formatList(affected.map(({ server }) => server))}`;
+  // A former primary may still have records that the service no longer serves.
+  const served = new Set(copies.get(samples.findLast(({ isOk }) => isOk)?.server ?? '') ?? stored);
   return {
-    lost: samples.filter(({ isOk, record }) => isOk && !stored.has(record)),
+    lost: samples.filter(({ isOk, record }) => isOk && !served.has(record)),
     inconsistencies: [
       ...missing,
       ...describe(
@@ -57,6 +57,5 @@ export function compareRecords(
       ),
       ...describe(unsent, (count) => `The service has ${count} that the client never sent`),
     ],
-    hasDiverged: missing.length > 0,
   };
 }

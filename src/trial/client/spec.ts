@@ -33,6 +33,9 @@ export interface ClientSpec {
 export const storesRecords = ({ kind, read }: ClientSpec): boolean =>
   read !== undefined || kind === 'nfs' || kind === 'postgresql';
 
+/** Returns whether a request or a command refers to `$server`. */
+export const usesServer = (text: string): boolean => /\$\{?server\b/.test(text);
+
 /** Lists the servers from which the records are read back. "" stands for a single read. */
 export const listReadServers = ({ read, target, servers }: ClientSpec): readonly string[] =>
-  servers && /\$\{?server\b/.test(read ?? target) ? servers : [''];
+  servers && usesServer(read ?? target) ? servers : [''];

@@ -5,6 +5,7 @@ import type { TrialEvent } from '../../../src/trial/evidence.ts';
 /** Parses "KIND MACHINE..." as a fault, and "fence MACHINE" or "start MACHINE" as a fence event. */
 function parseEvent(text: string, at: number): TrialEvent {
   const [kind = '', ...machines] = text.split(' ');
+  if (kind === 'revert') return { at, type: kind, text };
   if (kind !== 'fence' && kind !== 'start')
     return { at, type: 'fault', text, fault: { kind, machines } };
   const action = kind === 'fence' ? 'reboot' : 'on';
@@ -26,7 +27,11 @@ it.each([
   ['a fencing loop', 'ab', 'unplug a, fence a, fence b, fence a', ['b', 'a']],
   ['two faults', 'ab', 'hang a, fence a, hang a, fence a', []],
   ['a fault on two nodes', 'abc', 'hang a b, fence b, fence a', []],
-  ['the loss of a server', 'ab', 'power-off storage, fence a, fence b, fence a', ['a']],
+  ['the loss of the storage', 'ab', 'power-off storage, fence a, fence b, fence a', ['a']],
+  ['the loss of a back end', 'ab', 'power-off web1, fence a', ['a']],
+  ['a shoot-out after a power failure', 'ab', 'power-off a b, revert, fence a, fence b', ['b']],
+  ['a fencing during the recovery', 'ab', 'unplug a, revert, fence a', []],
+  ['an ended fault', 'ab', 'power-off a, revert, power-off b, fence a', ['a']],
   ['a command', 'abc', 'command a, fence c', []],
   ['a shoot-out after a command', 'ab', 'command a, partition a, fence a, fence b', ['b']],
 ])('judges the fencings with %s', (_, nodes, history, expected) => {
@@ -34,8 +39,11 @@ it.each([
   const events = history
     .split(', ')
     .map(parseEvent)
-    .sort((a, b) => a.type.localeCompare(b.type));
-  expect(listUnjustifiedFencings(events, [...nodes]).map(({ machine }) => machine)).toEqual(
-    expected,
-  );
+    .sort((a, b) => Number(a.type === 'fence') - Number(b.type === 'fence'));
+  const machines = [
+    ...[...nodes].map((name) => ({ name, role: 'node' as const })),
+    { name: 'storage', role: 'storage' as const },
+    { name: 'web1', role: 'server' as const },
+  ];
+  expect(listUnjustifiedFencings(events, machines).map(({ machine }) => machine)).toEqual(expected);
 });

@@ -51,7 +51,7 @@ it.each<[Outcome[], string, number]>([
   [['passed', 'passed'], 'passed in 2 of 2', 0],
   [['passed', 'error'], 'error in 1 of 2', 3],
   [['error', 'passed'], 'passed', 0],
-  [['inconclusive', 'passed'], 'passed', 0],
+  [['inconclusive', 'passed'], 'inconclusive in 1 of 2', 3],
 ])('sums up the commands %j as "%s"', (statuses, verdict, exitCode) => {
   const report = statuses.reduce<Report>(
     (earlier, status) => run(earlier, [status]),

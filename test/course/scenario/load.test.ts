@@ -74,7 +74,11 @@ it.each([
   ['http://{{vip}}', 'http://$server', '14:17: client.http: $server needs the key "servers"'],
   ['{ http:', '{ timeoutSeconds: 1, http:', '14:27: client.timeoutSeconds: '],
   ['address: "{{vip}}"', 'count: 3', '15:18: expected 2, or fewer'],
-  ['{ unit: apache2 }', '{ unit: a }, { unit: b }, { unit: B }', '16:11: expected services with'],
+  ['{ unit: apache2 }', '{ unit: a }, { unit: b }, { unit: B }', '16:11: expected different ports'],
+  [/http: ".*"/, 'ping: 192.0.2.1, intervalSeconds: 5', '14:45: client.intervalSeconds: '],
+  ['http://{{vip}}', `http://$\{server}`, '14:17: client.http: $server needs the key "servers"'],
+  ['address: "{{vip}}" }', 'count: 2 }\nswitchover: move', '16:13: the service cannot move'],
+  [/$/, 'minBootSeconds: 300', '18:17: minBootSeconds: expected less than'],
   ['{ from:', '{ content: a, from:', '11:5: files[0]: expected exactly one of'],
   [
     /$/,
@@ -210,7 +214,7 @@ describe('the plan', () => {
     ['files:', '    - { name: web1, role: server }\nfiles:', ['power-off-web1']],
     ['files:', 'fenceDevice: { type: bmc }\nfiles:', ['fence-race', 'power-off-with-bmc']],
     ['files:', 'fenceDevice: { type: bmc, sharesPower: false }\nfiles:', ['fence-race']],
-    ['files:', 'switchover: move\nfiles:', ['switchover-twice', 'switchover-then-power-off']],
+    ['files:', 'switchover: move\nfiles:', ['switchover-per-node', 'switchover-then-power-off']],
     [
       'files:',
       'data: { path: /srv }\nfiles:',
@@ -232,6 +236,16 @@ describe('the plan', () => {
     expect(listIds(loadWith(before, after).trials).filter((id) => !ids.includes(id))).toEqual(
       added,
     );
+  });
+
+  it.each([
+    [/http: ".*"/, 'write: ls', true],
+    [/http: ".*"/, 'write: add $record', false],
+    ['files:', 'data: { path: /srv }\nfiles:', false],
+  ])('decides on an overlap after replacing %s with %s', (before, after, mayOverlap) => {
+    const { trials, expect: limits } = loadWith(before, after);
+    expect(trials.find(({ id }) => id === 'partition-active')).toMatchObject({ mayOverlap });
+    expect(limits.maxOverlapSeconds > 0).toBe(mayOverlap);
   });
 
   it('lets only the second fault of a double fault stop the service', () => {

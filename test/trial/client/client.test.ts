@@ -65,6 +65,13 @@ describe.skipIf(process.platform !== 'linux' || !hasPython)('client.py', () => {
     },
   );
 
+  it('reconnects without a failure after the server has closed an idle connection', async () => {
+    const target = await serve(({ socket }, response) => response.end(() => socket.end()));
+    const spec = { connections: ['long-lived'], pauseSeconds: 0.2 } as const;
+    const { samples } = await run({ kind: 'http', target, ...spec });
+    expect(listErrors(samples)).toEqual(Array(4).fill('ok'));
+  });
+
   it('accepts only a successful response with the expected text, and reconnects', async () => {
     let count = 0;
     const target = await serve(({ url, socket }, response) => {

@@ -43,12 +43,17 @@ it.each<[string, Record<string, number[]>, number[], string[]]>([
     [],
     ['The service on b stored 1 record twice, starting with 40.'],
   ],
-])('compares the log with %s', (name, copies, lost, inconsistencies) => {
+])('compares the log with %s', (_, copies, lost, inconsistencies) => {
   expect(compareRecords(samples, new Map(Object.entries(copies)))).toEqual({
     lost: samples.filter(({ record }) => lost.includes(record)),
     inconsistencies,
-    hasDiverged: name === 'diverged servers',
   });
+});
+
+it('counts a record as lost if only a former primary has it', () => {
+  const moved = samples.map((each) => ({ ...each, server: each.record < 30 ? 'a' : 'b' }));
+  const copies = new Map(Object.entries({ a: [10, 20], b: [10, 40] }));
+  expect(compareRecords(moved, copies).lost).toMatchObject([{ record: 20 }]);
 });
 
 it('ignores the record of a request that still waits on another connection', () => {

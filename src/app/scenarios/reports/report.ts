@@ -72,7 +72,7 @@ export function describeHardware({ fenceDevice, minBootSeconds }: Scenario): str
 
 /**
  * Returns the report at the start of a command. It keeps the previous results that are still valid,
- * so a repeat adds a run. It replaces only a run without a verdict. If the same request was
+ * so a repeat adds a run. It replaces only a run that has shown nothing. If the same request was
  * interrupted, the report continues it.
  */
 export function startReport(
@@ -96,8 +96,10 @@ export function startReport(
     // The known limits may have changed.
     return evaluateTrial({ ...result, inspectCommand }, scenario);
   });
-  const isRedone = ({ trial, status }: TrialResult): boolean =>
+  const isRedone = ({ trial, status, findings, measurements }: TrialResult): boolean =>
     requested.includes(trial.id) &&
+    findings.length === 0 &&
+    typeof measurements?.records !== 'string' &&
     (status === 'error' || (status === 'inconclusive' && !isResumed));
   const results = earlier.filter((result) => !isRedone(result));
   const listNewRuns = (trial: ScenarioTrial): PendingRun[] => {

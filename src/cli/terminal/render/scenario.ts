@@ -35,7 +35,7 @@ export const listHostAccess = ({ setup, outsideAccess, sourceFiles, dir }: Scena
 
 /** Renders the trials of a valid scenario, and what its set-up may do outside the VMs. */
 export function renderPlan(scenario: Scenario, style: Style = getStdoutStyle()): string {
-  const { source, trials, services, data, switchover, defaultPlan } = scenario;
+  const { source, trials, client, services, data, switchover, defaultPlan } = scenario;
   const quick = selectTrials(trials, { trial: [], quick: true });
   const rows = trials.map((trial) => [
     quick.includes(trial) ? `${trial.id} *` : trial.id,
@@ -43,7 +43,8 @@ export function renderPlan(scenario: Scenario, style: Style = getStdoutStyle()):
       ? `${trial.title} (the service may stop)`
       : trial.title,
   ]);
-  const missing = Object.entries({ services: services[0], data, switchover })
+  const read = client.kind === 'write' ? client.read : null;
+  const missing = Object.entries({ read, services: services[0], data, switchover })
     .filter(([, value]) => value === undefined)
     .map(([key]) => `"${key}"`);
   const estimate = (selected: Scenario['trials']): string =>

@@ -47,7 +47,7 @@ def log(at, record, seconds, connection, error):
 
 
 def get_target(server):
-    return config["target"].replace("$server", server)
+    return config["target"].replace("${server}", server).replace("$server", server)
 
 
 class Command:
@@ -124,7 +124,11 @@ class Http:
 
     def write(self, record):
         import http.client
+        import select
 
+        # The server has closed an idle connection, which is not a failure.
+        if self.server.sock and select.select([self.server.sock], [], [], 0)[0]:
+            self.close()
         if self.server.sock is None:
             self.connect()
         path = self.path.replace("$record", str(record))

@@ -1,3 +1,4 @@
+import { getNodeNames } from '../../../checks/machines.ts';
 import { forEachMachine } from '../../../util/for-each-machine.ts';
 import { shellQuote } from '../../../util/quote.ts';
 import { loadShellScript } from '../../../util/shell-script.ts';
@@ -30,12 +31,9 @@ export const fillDisk = {
     await guestFault.revert(fault);
     if (parameters.path === '/var') return;
     // The file system may have failed over. A node that does not answer has not mounted it.
-    const others = machines.filter(({ name, role }) => name !== machine && role === 'node');
+    const others = getNodeNames(machines).filter((name) => name !== machine);
     const script = `path=${shellQuote(parameters.path ?? '')}; ${removeFiles}`;
-    await forEachMachine(
-      others.map(({ name }) => name),
-      (name) => shell.runAsRoot(name, script),
-    );
+    await forEachMachine(others, (name) => shell.runAsRoot(name, script));
   },
   // The effect only appears at the next write.
   expectedOutcomes: [],

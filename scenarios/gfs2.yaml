@@ -24,7 +24,8 @@ setup:
       systemctl enable --now record-server
 client:
   http: http://{{vip}}/?$record
-  read: curl -fsS -m 20 http://{{vip}}/
+  # A full disk can leave part of a refused record at the start of a line.
+  read: curl -fsS -m 20 http://{{vip}}/ | sed -E 's/.*(.{13})$/\1/'
   intervalSeconds: 0.5
 active: { address: "{{vip}}" }
 services: [{ process: dlm_controld, on: nodes }]

@@ -22,7 +22,8 @@ setup:
 client:
   http: http://{{vip}}/keep?$record
   contains: kept $record
-  read: curl -fsS -m 20 http://{{vip}}/records.txt
+  # A full disk can leave part of a refused record at the start of a line.
+  read: curl -fsS -m 20 http://{{vip}}/records.txt | sed -E 's/.*(.{13})$/\1/'
   intervalSeconds: 0.4
 active: { address: "{{vip}}" }
 services: [{ unit: apache2, port: 80 }]
@@ -31,17 +32,18 @@ switchover: /usr/share/heartbeat/hb_standby
 expect: { maxOutageSeconds: 75 }
 # After a split brain, node2 gives up its changes. Heartbeat then starts with DRBD connected.
 repair:
-  - { on: nodes, run: systemctl stop heartbeat; drbdadm disconnect r0 }
+  - { on: nodes, run: systemctl stop heartbeat }
+  - { on: nodes, run: grep StandAlone /proc/drbd || drbdadm disconnect r0 }
   - { on: node2, run: drbdadm connect --discard-my-data r0 }
   - { on: node1, run: drbdadm connect r0 }
   - { on: nodes, run: drbdadm wait-sync r0; systemctl start heartbeat }
 limits:
-  - trials: [isolate-active, isolate-standby, pause-active]
+  - trials: [isolate-active, isolate-standby, pause-active, partition-active]
     findings: [two-active, lost-writes, no-recovery, failback]
     reason: >-
       Without a fence device, a node takes over from a peer that is only silent. The lesson "dopd"
       explains this split brain.
-  - trials: [stop-service, freeze-service]
+  - trials: [stop-service, freeze-service, block-port-80]
     findings: [outage, no-recovery]
     reason: >-
       Heartbeat does not monitor services. The lesson "monitoring-and-stonith" adds a monitor.

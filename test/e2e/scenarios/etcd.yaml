@@ -21,9 +21,12 @@ files:
       ETCD_INITIAL_CLUSTER=e1=http://{{e1_ip}}:2380,e2=http://{{e2_ip}}:2380,e3=http://{{e3_ip}}:2380
       ETCD_HEARTBEAT_INTERVAL=500
       ETCD_ELECTION_TIMEOUT=3000
+  # etcd exits when its disk is full, and Debian's unit would leave it down.
+  - to: /etc/systemd/system/etcd.service.d/restart.conf
+    content: "[Service]\nRestart=always\nRestartSec=5\n"
 setup:
   # Debian starts each etcd as a cluster of its own.
-  - { on: nodes, run: systemctl stop etcd; rm -rf /var/lib/etcd/default }
+  - { on: nodes, run: systemctl stop etcd; rm -rf /var/lib/etcd/default; systemctl daemon-reload }
   - { on: nodes, run: systemctl enable --now etcd }
 client:
   servers: nodes

@@ -25,7 +25,8 @@ client:
   write: |
     [[ $(redis-cli -h $server <<< "SADD records $record"$'\nWAIT 1 2000') == 1?[12] ]]
   read: redis-cli -e -h $server smembers records
-active: { command: "[[ $(redis-cli role) == master* ]]" }
+# An old master keeps its role until Sentinel reaches it, but needs a replica to accept writes.
+active: { command: "[[ $(redis-cli info replication) == *role:master*good_slaves:[12]* ]]" }
 services: [{ unit: redis-server, on: nodes, port: 6379 }, { unit: redis-sentinel, on: nodes }]
 data: { path: /var/lib/redis }
 # Without the pause, the old master acknowledges writes that the new one does not get.
@@ -35,5 +36,4 @@ healthy: |
   [[ $(redis-cli info replication) =~ master_link_status:up|state=online.*state=online ]]
   [[ $(redis-cli -p 26379 info sentinel) == *sentinel_tilt:0*status=ok*slaves=2,sentinels=3* ]]
 holdSeconds: 15
-# An old master keeps its role until Sentinel reaches it, but WAIT refuses its writes.
-expect: { maxOutageSeconds: 40, maxOverlapSeconds: 120 }
+expect: { maxOutageSeconds: 40, maxOverlapSeconds: 10 }

@@ -17,6 +17,9 @@ export interface ActivePeriod extends Period {
   readonly node: string;
 }
 
+/** The first report of a node after it has booted again. */
+export type Boot = { readonly node: string; readonly at: number };
+
 /** Follows which nodes are active. Times are in seconds since the epoch. */
 export interface ActivityWatcher {
   readonly nodes: readonly string[];
@@ -28,6 +31,7 @@ export interface ActivityWatcher {
   listNodes(state: 'active' | 'standby'): string[];
   /** When each node began to report after its latest boot. A node that is down has no entry. */
   readonly upSince: ReadonlyMap<string, number>;
+  readonly boots: readonly Boot[];
   /** The nodes that have been running for a long time without a report. */
   readonly stalledNodes: ReadonlySet<string>;
   /** Must be called before a paused node resumes. It was not active while it was paused. */
@@ -53,12 +57,16 @@ export function watchActivity(
   const reports = new Map<string, { at: number; state: string }>();
   const stalledNodes = new Set<string>();
   const upSince = new Map<string, number>();
+  const boots: Boot[] = [];
+  const bootIds = new Map<string, string | undefined>();
   const getState = (node: string): string | undefined => {
     const report = reports.get(node);
     return report && Date.now() / 1000 - report.at < MAX_SILENCE_SECONDS ? report.state : undefined;
   };
-  const record = (node: string, isActive: boolean): void => {
-    const at = Date.now() / 1000;
+  const record = (node: string, [answer, bootId]: readonly string[]): void => {
+    const [at, isActive] = [Date.now() / 1000, answer === 'yes'];
+    if ((bootIds.get(node) ?? bootId) !== bootId) boots.push({ node, at });
+    bootIds.set(node, bootId);
     if (reports.has(node) && getState(node) === undefined) stalledNodes.add(node);
     if (!upSince.has(node)) upSince.set(node, at);
     const current =
@@ -71,7 +79,7 @@ export function watchActivity(
     const { signal } = stopping;
     while (!signal.aborted) {
       await shell.runAsRoot(node, script, {
-        onLine: (line) => record(node, line === 'yes'),
+        onLine: (line) => record(node, line.split(' ')),
         signal,
       });
       reports.delete(node);
@@ -84,6 +92,7 @@ export function watchActivity(
     count,
     periods,
     upSince,
+    boots,
     stalledNodes,
     skipPause: (node) => reports.delete(node),
     listNodes: (state) => nodes.filter((node) => getState(node) === state),

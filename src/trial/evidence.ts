@@ -2,7 +2,7 @@ import type { CheckResult, Verdict } from '../checks/verdict.ts';
 import type { NodeLog } from '../cluster/outage/logs.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { FenceEvent } from '../lab/engine/engine.ts';
-import type { ActivePeriod } from './activity.ts';
+import type { ActivePeriod, Boot } from './activity.ts';
 import type { RecordComparison } from './client/records.ts';
 import type { ClientView } from './client/view.ts';
 import type { Explainer } from './explainer.ts';
@@ -62,6 +62,7 @@ export interface ClientEvidence {
   /** Null unless the trial reads records back. A string says why they could not be read. */
   readonly records: RecordComparison | string | null;
   readonly activity: readonly ActivePeriod[];
+  readonly boots: readonly Boot[];
   /** The nodes whose state was unknown for a while, although they were running. */
   readonly stalledNodes: readonly string[];
   /** The logs that a "stop-client" step has asked for. */

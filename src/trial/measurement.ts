@@ -73,7 +73,7 @@ export async function startMeasurement(
       return result.lost.length + result.inconsistencies.length === 0 || null;
     };
     const keepReason = (reason: string): void => {
-      result = reason;
+      if (typeof result === 'string') result = reason;
     };
     await waitFor(() => warnOnFailure(readCopies(), keepReason), {
       timeoutMs: view.servedSeconds > 0 ? CATCH_UP_MS : 0,
@@ -99,6 +99,7 @@ export async function startMeasurement(
       view,
       records,
       activity: activity?.periods ?? [],
+      boots: activity?.boots ?? [],
       stalledNodes: [...(activity?.stalledNodes ?? [])],
       nodeLogs: await readNodeLogs(step?.findOutageStart(view) ?? null),
       explain: explainer.explain,

@@ -45,6 +45,13 @@ it('does not extend a period across a silence', () => {
   expect([...activity.stalledNodes]).toEqual(['a']);
 });
 
+it('counts a new boot ID as a boot', () => {
+  const { activity, report } = watch();
+  for (const [at, line] of ['yes 1f', 'no 1f', 'no 2e', 'yes 2e'].entries()) report(at, 'a', line);
+  expect(activity.boots).toEqual([{ node: 'a', at: 2 }]);
+  expect(activity.listNodes('active')).toEqual(['a']);
+});
+
 it.each([
   [1, 'yes no', null],
   [1, 'yes yes', 'a and b are active at once.'],
@@ -75,7 +82,8 @@ esac`;
     });
     const lines: string[] = [];
     for await (const line of createInterface(child.stdout)) if (lines.push(line) === 4) break;
-    expect(lines).toEqual(['yes', 'no', 'yes', 'no']);
+    const bootId = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+    expect(lines).toEqual(['yes', 'no', 'yes', 'no'].map((answer) => `${answer} ${bootId}`));
     const pid = readFileSync(join(dir, 'pid'), 'utf8').trim();
     // A zombie has an empty command line.
     await until(() => expect(tryReadText(`/proc/${pid}/cmdline`) ?? '').toBe(''));

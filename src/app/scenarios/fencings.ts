@@ -1,6 +1,7 @@
 import { getNodeNames } from '../../checks/machines.ts';
 import type { FenceEvent } from '../../lab/engine/engine.ts';
 import type { Machine } from '../../lab/state/machine.ts';
+import type { Boot } from '../../trial/activity.ts';
 import type { TrialEvent } from '../../trial/evidence.ts';
 
 type Fault = NonNullable<TrialEvent['fault']>;
@@ -12,7 +13,7 @@ export const SWITCHOVER = 'switchover';
 /** A correct cluster needs no fencing for these. */
 const HARMLESS_KINDS = ['reboot', 'fail-bmc', SWITCHOVER];
 /** The two nodes of a pair cannot tell which of them has one of these faults. */
-const NETWORK_KINDS = /^(unplug|partition|shoot-out|block.*|delay|loss)$/;
+const NETWORK_KINDS = /^(unplug|partition|shoot-out|block(?!-port).*|delay|loss)$/;
 
 const isCommand = (kind: string): boolean => kind.startsWith('command');
 
@@ -48,4 +49,24 @@ export function listUnjustifiedFencings(events: readonly TrialEvent[], machines:
       if (index >= 0) allowances.splice(index, 1);
       return index < 0 ? [fence] : [];
     });
+}
+
+/**
+ * Returns the boots for which there is no cause, such as a reset by a watchdog. A fault explains one
+ * boot of its target, and one for each fencing that it justifies. So does the fence device.
+ */
+export function listUnjustifiedBoots(
+  boots: readonly Boot[],
+  events: readonly TrialEvent[],
+  machines: Machines,
+): Boot[] {
+  const listCauses = ({ fault, fence }: TrialEvent): string[] =>
+    fault && fault.kind !== SWITCHOVER
+      ? [...fault.machines, ...listAllowances(fault, machines).flat()]
+      : [fence?.machine ?? ''];
+  return boots.filter(({ node, at }) => {
+    const causes = events.filter((event) => event.at <= at).flatMap(listCauses);
+    const earlier = boots.filter((boot) => boot.node === node && boot.at < at);
+    return earlier.length >= causes.filter((name) => name === node).length;
+  });
 }

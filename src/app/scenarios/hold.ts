@@ -26,7 +26,7 @@ const isMomentary = ({ fault }: ScenarioStep): boolean => fault === 'reboot' || 
  * noticed the fault yet, so it must also have reacted, or have used up its time for an outage.
  */
 function hasLasted(
-  { holdSeconds, expect }: Timing,
+  { holdSeconds, expect, active }: Timing,
   step: ScenarioStep,
   { now, outages }: ClientView,
   seconds: number,
@@ -34,6 +34,9 @@ function hasLasted(
 ): boolean {
   const takeoverAt = findTakeover(nodes);
   const hasMoved = takeoverAt !== undefined && now - takeoverAt >= FAILBACK_WATCH_SECONDS;
+  // A former active node that never steps down must get the time to exceed its limit.
+  const mayStepDown = now - (takeoverAt ?? 0) <= expect.maxOverlapSeconds + REPORT_DELAY_SECONDS;
+  if (mayStepDown && nodes.activeNodes.length > (active.count ?? 1)) return false;
   if (step.movesService) return hasMoved || seconds >= expect.maxOutageSeconds;
   if (seconds < holdSeconds) return false;
   if (step.fault === undefined || isMomentary(step)) return true;
@@ -78,10 +81,11 @@ export function holdStep(timing: Timing, step: ScenarioStep): ClientWait {
         servedSeconds > 0 ? 0 : Math.min(seconds, now - (outages.at(-1)?.from ?? now));
       const isServed = Math.min(seconds, servedSeconds) >= STABLE_SECONDS;
       // A service that flaps is never down or served for long, and a fenced node may not boot.
+      const bootSeconds = nodes.fenceEvents.length > 0 ? expect.maxRecoverySeconds : 0;
       return (
         (isServed && hasLasted(timing, step, view, seconds, nodes)) ||
         (seconds >= holdSeconds && downSeconds > limitSeconds) ||
-        seconds > 2 * holdSeconds + 3 * limitSeconds
+        seconds > 2 * holdSeconds + 3 * limitSeconds + bootSeconds + expect.maxOverlapSeconds
       );
     },
     // A shorter step may end before any packet is sent.

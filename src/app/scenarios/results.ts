@@ -49,7 +49,7 @@ export interface Measurements {
   readonly acknowledged: number;
   /** Null if the client stores nothing. A string says why its records could not be read. */
   readonly records: StoredRecords | string | null;
-  /** The fence device's actions that no fault justifies, each with its time. */
+  /** The fencings and resets that no fault justifies, each with its time. */
   readonly unjustifiedFencings: readonly string[];
   /** The pairs of nodes that have tried to fence each other through the ideal device. */
   readonly fenceRaces: readonly string[];

@@ -51,10 +51,11 @@ export interface RunOptions extends ScenarioLabOptions {
 
 /** Returns a SHA-256 of everything that affects the measurements of a trial, except its steps. */
 export function hashConditions(scenario: Scenario, labName: string): string {
-  const { client, clientMachine, active, healthy, services, expect, holdSeconds } = scenario;
+  const { client, clientMachine, active, healthy, services, expect, holdSeconds, repair } =
+    scenario;
   const setup = hashSetup(planScenarioLab(labName, scenario, 'scenario'), scenario);
   const cluster = [setup, scenario.fenceDevice.type, scenario.fenceDevice.delaySeconds, services];
-  const conditions = [cluster, client, clientMachine, active, healthy, expect, holdSeconds];
+  const conditions = [cluster, client, clientMachine, active, healthy, expect, holdSeconds, repair];
   return createHash('sha256').update(JSON.stringify(conditions)).digest('hex');
 }
 

@@ -19,7 +19,7 @@ import { runTrial } from '../../trial/run.ts';
 import type { Expectation, Trial, TrialStep } from '../../trial/steps.ts';
 import { HalabError } from '../../util/errors.ts';
 import { type Period, roundToTenths } from '../../util/period.ts';
-import { listUnjustifiedFencings, SWITCHOVER } from './fencings.ts';
+import { listUnjustifiedBoots, listUnjustifiedFencings, SWITCHOVER } from './fencings.ts';
 import { holdStep } from './hold.ts';
 import { FAILBACK_WATCH_SECONDS, listLaterStepTimes, type Measurements } from './results.ts';
 
@@ -98,9 +98,11 @@ export async function verifyClientFails(
   scenario: Scenario,
   options: TrialOptions,
 ) {
-  const { timeoutSeconds = 0, pauseSeconds } = scenario.client;
+  // A command must get the time to fail by itself, which takes three seconds without ARP replies.
+  const timeoutSeconds = Math.max(scenario.client.timeoutSeconds ?? 0, 5);
+  const client = { ...scenario.client, timeoutSeconds };
   // Only the second request is certain to have been sent after the power cut.
-  const waitSeconds = 2 * (Math.max(timeoutSeconds, 3) + pauseSeconds) + 1;
+  const waitSeconds = 2 * (timeoutSeconds + client.pauseSeconds) + 1;
   const steps: TrialStep[] = [
     expectWorking(scenario, 1),
     { type: 'fault', kind: 'power-off', on: 'nodes', skipsFlush: true },
@@ -108,7 +110,7 @@ export async function verifyClientFails(
     toRun(scenario.clientMachine, 'ip neighbour flush all', 'The flush of the ARP cache', 'flush'),
     { type: 'wait-for-client', isOver: (_, seconds) => seconds >= waitSeconds },
   ];
-  const evidence = await runSteps(cluster, scenario, { steps }, options, false);
+  const evidence = await runSteps(cluster, { ...scenario, client }, { steps }, options, false);
   const [problem] = judgeTrial(evidence, cluster.lab.state.name).verdicts;
   if (problem) throw new HalabError('Cannot test the client.', { reason: problem.evidence });
   const offAt = evidence.steps[1]?.endedAt ?? 0;
@@ -203,7 +205,8 @@ function toMeasurements(
   mayStop: ReadonlySet<TrialStep>,
 ): Measurements {
   const { steps, loadPerCore } = evidence;
-  const { view, activity, records, stalledNodes, explain } = evidence.client as ClientEvidence;
+  const { view, activity, boots, records, stalledNodes, explain } =
+    evidence.client as ClientEvidence;
   const [startedAt = 0, endedAt = 0] = [steps[0]?.endedAt, steps.at(-1)?.endedAt];
   const toTrialTime = (at: number): number =>
     roundToTenths(Math.max(0, Math.min(at, endedAt) - startedAt));
@@ -252,9 +255,14 @@ function toMeasurements(
             })),
             inconsistencies: records.inconsistencies,
           },
-    unjustifiedFencings: listUnjustifiedFencings(events, lab.machines).map(
-      (fence) => `${formatFenceEvent(fence)} at ${toTrialTime(Date.parse(fence.at) / 1000)} s`,
-    ),
+    unjustifiedFencings: [
+      ...listUnjustifiedFencings(events, lab.machines).map(
+        (fence) => `${formatFenceEvent(fence)} at ${toTrialTime(Date.parse(fence.at) / 1000)} s`,
+      ),
+      ...listUnjustifiedBoots(boots, events, lab.machines)
+        .filter(({ at }) => at <= endedAt)
+        .map(({ node, at }) => `${node} reset itself, and was back at ${toTrialTime(at)} s`),
+    ],
     fenceRaces: events.flatMap(({ fence }) =>
       fence?.isRace ? [`${fence.by} and ${fence.machine}`] : [],
     ),

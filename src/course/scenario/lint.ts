@@ -103,7 +103,7 @@ export function lintScripts(yaml: YamlFile, file: ScenarioFile): void {
     const { status, stderr } = spawnSync('bash', ['-n', '-O', 'extglob'], options);
     if (status === 2) yaml.report(path, `invalid shell script: ${stderr.split('\n')[0]}`);
   };
-  for (const key of ['write', 'read'] as const) check(['client', key], file.client[key]);
+  for (const key of ['connect', 'write', 'read'] as const) check(['client', key], file.client[key]);
   for (const key of ['switchover', 'healthy'] as const) check([key], file[key]);
   check(['active', 'command'], file.active.command);
   for (const [index, { run, host }] of file.setup.entries()) {

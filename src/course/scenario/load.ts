@@ -7,7 +7,12 @@ import type { Machine } from '../../lab/state/machine.ts';
 import { defaultLayout, findClientMachine, type Topology } from '../../lab/state/topology.ts';
 import { topologySchema } from '../../lab/state/topology-schema.ts';
 import { getLabVariables } from '../../lab/state/variables.ts';
-import { type ClientSpec, clientKinds, storesRecords } from '../../trial/client/spec.ts';
+import {
+  type ClientSpec,
+  type Connection,
+  clientKinds,
+  storesRecords,
+} from '../../trial/client/spec.ts';
 import { ExitCode, HalabError, usageError } from '../../util/errors.ts';
 import { DEFAULT_LAB_NAME, halabCommand } from '../../util/halab-command.ts';
 import { scenariosDir } from '../../util/paths.ts';
@@ -133,7 +138,7 @@ function readScenario(
   const clientMachine = file.client.on ?? findClientMachine(machines)?.name ?? '';
   const hasData = storesRecords(client);
   // Two writers can corrupt data even if halab cannot read it back.
-  const isStateful = hasData || file.data || `${client.target} ${client.body}`.includes('$record');
+  const isStateful = hasData || file.data || /\$\{?record/.test(`${client.target} ${client.body}`);
   const strictSeconds = file.expect.maxOverlapSeconds ?? (isStateful ? 0 : undefined);
   const facts = { machines, clientMachine, hasData, mayOverlap: strictSeconds === undefined };
   const plan = file.defaultPlan ? deriveDefaultPlan({ ...file, ...facts }) : [];
@@ -170,13 +175,13 @@ function readScenario(
 
 function resolveClient(client: ScenarioFile['client'], machines: readonly Machine[]): ClientSpec {
   const kind = clientKinds.find((key) => key in client) ?? 'write';
-  const { read, servers, method, body, contains, mountOptions } = client;
+  const { connect, read, servers, method, body, contains, mountOptions } = client;
   const {
     timeoutSeconds = DEFAULT_TIMEOUT_SECONDS,
     intervalSeconds = kind === 'ping' ? 0.1 : 0.25,
   } = client;
-  const connections: ClientSpec['connections'] =
-    kind === 'ping' || kind === 'write' ? ['new'] : ['new', 'long-lived'];
+  const connections: Connection[] =
+    kind === 'ping' || kind === 'write' ? [connect ? 'long-lived' : 'new'] : ['new', 'long-lived'];
   return {
     kind,
     // A failed write that went unnoticed would count as acknowledged, and then as lost.
@@ -187,6 +192,7 @@ function resolveClient(client: ScenarioFile['client'], machines: readonly Machin
     // A failed read that went unnoticed would make every record count as lost.
     read: read && `set -eo pipefail\n${read}`,
     servers: servers ? resolveMachineNames(servers, machines) : undefined,
+    connect,
     timeoutSeconds,
     method,
     body,

@@ -14,9 +14,6 @@ interface PlanInputs
   readonly mayOverlap: boolean;
 }
 
-/** Long enough for DRBD to give up on its peer (ping-int, drbd.conf(5)) and to write alone. */
-const LAG_SECONDS = 25;
-
 const inject = (fault: ScenarioStep['fault'], on: string, others: object = {}): ScenarioStep => ({
   fault,
   on,
@@ -234,14 +231,14 @@ function listPowerFailures({ machines, hasData }: PlanInputs): ScenarioTrial[] {
     defineTrial(
       `power-failure-stale-${role}`,
       `${subject} lags, all nodes lose power, and the active node returns last`,
-      inject('block-replication', role, { seconds: LAG_SECONDS }),
+      inject('block-replication', role),
       ...steps,
     );
   const oneByOne = defineTrial(
     'power-off-in-turn',
     'The nodes lose power one after another, and the first one returns alone',
     loseActive,
-    ...(hasTwoStandbys(machines) ? [allowStop({ ...loseActive, seconds: LAG_SECONDS })] : []),
+    ...(hasTwoStandbys(machines) ? [allowStop({ ...loseActive, seconds: 25 })] : []),
     loseAll,
     { revert: 'first-active' },
   );

@@ -83,6 +83,7 @@ const keysOfOneKind = {
   method: 'http',
   body: 'http',
   mountOptions: 'nfs',
+  connect: 'write',
   timeoutSeconds: 'write',
 };
 
@@ -108,6 +109,7 @@ const clientSchema = z
       .string()
       .regex(/^\w+ *=/, 'expected a connection string such as "host={{vip}} user=shop"')
       .optional(),
+    connect: text.optional(),
     write: text.optional(),
     read: text.optional(),
     servers: machineSelectorSchema.optional(),
@@ -124,10 +126,10 @@ const clientSchema = z
       context.addIssue({ code: 'custom', path: [key], message });
     for (const [key, kind] of Object.entries(keysOfOneKind))
       if (key in client && !(kind in client)) refuse(key, `"${key}" needs the key "${kind}"`);
-    const { ping, http, body = '', postgresql, write, read, servers } = client;
+    const { ping, http, body = '', postgresql, connect, write, read, servers } = client;
     if (read && (ping || (http && !`${http}${body}`.includes('$record'))))
       refuse('read', '"read" needs a client that writes $record');
-    if (servers && !usesServer([http, postgresql, write, read].join(' ')))
+    if (servers && !usesServer([http, postgresql, connect, write, read].join(' ')))
       refuse('servers', 'neither the requests nor "read" use $server');
     if (!servers && usesServer(`${http} ${postgresql}`))
       refuse(http ? 'http' : 'postgresql', '$server needs the key "servers"');

@@ -19,6 +19,8 @@ export interface ClientSpec {
   readonly read?: string | undefined;
   /** The values of `$server`. A connection moves to the next one when a request fails. */
   readonly servers?: readonly string[] | undefined;
+  /** A command that opens a connection for the command in `target`, also after each failure. */
+  readonly connect?: string | undefined;
   /** The time after which a command is killed and counts as failed. The default is no limit. */
   readonly timeoutSeconds?: number | undefined;
   /** The method and the body of an HTTP request. The default is GET, or POST with a body. */

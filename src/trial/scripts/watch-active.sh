@@ -1,5 +1,5 @@
 #!/bin/bash
-# Prints "yes" or "no" about once a second, depending on whether this node is active.
+# Prints "yes" or "no" and the boot ID about once a second. "yes" means that this node is active.
 #
 # Inputs:
 #   address  the IPv4 address that the active node has, or empty
@@ -23,6 +23,7 @@ is_active() {
   return "$status"
 } 2> /dev/null
 
-while if is_active; then echo yes; else echo no; fi; do
+boot_id=$(< /proc/sys/kernel/random/boot_id)
+while if is_active; then echo "yes $boot_id"; else echo "no $boot_id"; fi; do
   read -r -t 1 -u "$pipe" _
 done

@@ -47,8 +47,8 @@ function observe({ down, active = [['a', -99, FOREVER]], fenced }: History, seco
 }
 
 /** Returns how long a step lasts, and what effect it has not had. */
-function hold(step: ScenarioStep, history: History): [number, string | null] {
-  const { isOver, findMissingEffect } = holdStep(timing, step);
+function hold(step: ScenarioStep, history: History, limits = timing): [number, string | null] {
+  const { isOver, findMissingEffect } = holdStep(limits, step);
   for (let seconds = 0; seconds < 1000; seconds++) {
     const { view, nodes } = observe(history, seconds);
     if (isOver(view, seconds, nodes)) return [seconds, findMissingEffect?.(view, nodes) ?? null];
@@ -74,7 +74,8 @@ it.each<[string, ScenarioStep, History, number]>([
   ['an outage that does not end', partition, { down: [0, FOREVER] }, 82],
   ['an outage that begins late', partition, { down: [70, FOREVER] }, 152],
   ['a fenced node that boots', partition, { ...moveAt(9), fenced: [8, 60] }, 90],
-  ['a fenced node that does not boot', partition, { ...moveAt(9), fenced: [8, FOREVER] }, 304],
+  ['a fenced node that does not boot', partition, { ...moveAt(9), fenced: [8, FOREVER] }, 487],
+  ['a fenced node that boots slowly', partition, { ...moveAt(9), fenced: [8, 320] }, 350],
   ['a service that restarts in place', { fault: 'kill-service' }, { down: [0, 2] }, 30],
   ['a killed service that nobody misses', { fault: 'kill-service' }, {}, 75],
   ['a reboot', { fault: 'reboot' }, {}, 30],
@@ -112,6 +113,19 @@ it.each<[ScenarioStep, History, string]>([
   [{ fault: 'power-off' }, { active: [['a', -99, 0]] }, 'although no node is active'],
 ])('says that the step %j has tested nothing', (step, history, text) => {
   expect(hold(step, history)).toEqual([75, expect.stringContaining(text)]);
+});
+
+it.each([
+  [20, 30],
+  [50, 51],
+  [FOREVER, 79],
+])('waits for a former active node that steps down at %d s', (until, seconds) => {
+  const limits = { ...timing, expect: { ...timing.expect, maxOverlapSeconds: 60 } };
+  const active = [
+    ['a', -99, until],
+    ['b', 15, FOREVER],
+  ] as const;
+  expect(hold(partition, { active }, limits)).toEqual([seconds, null]);
 });
 
 it('asks for the effect of a fault only if the step lasts long enough for one', () => {

@@ -54,6 +54,8 @@ let cluster: {
   reactionSeconds?: number;
   /** For how many reads node2 lacks the first record. */
   laggingReads?: number;
+  /** After how many reports node2 has a new boot ID. */
+  resetsAfterReports?: number;
 };
 
 function fence(by: string, machine: string): void {
@@ -77,9 +79,11 @@ function createSimulatedShell(shell: Shell): Shell {
       [active, downSeconds] = [active === 'node1' ? 'node2' : 'node1', -1];
     const isServed = downSeconds === 0 && cluster.failing !== 'client' && reaction !== 'stop';
     log += formatSample(Date.now() / 1000, isServed || cluster.isAlwaysServed === true, 0.5);
-    for (const [node, report] of watchers)
-      if (memory.power[node] !== 'paused')
-        report(node === active || reaction === 'split' ? 'yes' : 'no');
+    const hasReset = log.split('\n').length > (cluster.resetsAfterReports ?? Infinity);
+    for (const [node, report] of watchers) {
+      const answer = node === active || reaction === 'split' ? 'yes' : 'no';
+      if (memory.power[node] !== 'paused') report(`${answer} ${node === 'node2' && hasReset}`);
+    }
   };
   const readRecords = (script: string): string => {
     const isLagging = hasFailed && script.includes("server='node2'") && !!cluster.laggingReads;
@@ -319,6 +323,26 @@ it.each([
     expect(summarize(report)).toEqual([expected]);
   },
 );
+
+it('forgets unread records when the user has added a repair', { tags: 'slow' }, async () => {
+  Object.assign(cluster, { rejoins: false, failing: 'read' });
+  const steps: ScenarioStep[] = [{ fault: 'power-off', on: 'active' }];
+  const others: Partial<Scenario> = {
+    limits: [{ trials: ['custom'], findings: ['no-recovery'], reason: 'It needs help.' }],
+    expect: { ...scenario.expect, maxRecoverySeconds: 30 },
+  };
+  expect(getExitCode(await runSteps(steps, others))).toBe(3);
+  const repair = [{ on: 'node1', run: 'repair-the-cluster' }];
+  expect(getExitCode(await runSteps(steps, { ...others, repair }))).toBe(0);
+});
+
+it('reports a node that has reset itself without a fault', async () => {
+  cluster.resetsAfterReports = 20;
+  const { results } = await run(['control']);
+  expect(results[0]?.findings).toMatchObject([
+    { kind: 'fencing', message: expect.stringContaining('node2 reset itself, and was back at') },
+  ]);
+});
 
 it('expands the variables of a machine in the set-up and in a step', async () => {
   const setup = [{ on: 'nodes', run: 'join {{ip}}' }];

@@ -118,6 +118,7 @@ it('gives a command a timeout, and resolves its servers', () => {
 it.each([
   ['client:', 'client:', 3, true],
   ['http: "http://{{vip}}/"', 'nfs: "{{vip}}:/srv"', 0, false],
+  ['http: "http://{{vip}}/"', `write: "set key\${record}"`, 0, false],
   ['maxOutageSeconds', 'maxOverlapSeconds: 9, maxOutageSeconds', 9, false],
 ])('after replacing %s with %s, tolerates an overlap of %i s', (before, after, seconds, isFree) => {
   const scenario = loadWith(before, after);

@@ -102,6 +102,17 @@ describe.skipIf(process.platform !== 'linux' || !hasPython)('client.py', () => {
     expect([...new Set(stored)]).toEqual(log.match(/\d{13}/g)?.slice(0, 4));
   });
 
+  it("keeps a command's connection until a request fails", async () => {
+    const connect = '[ "$server" != a ] && exec 3>> stored && echo "open $server" >&3';
+    const target = 'echo write >&3; [ $(wc -l < stored) != 3 ]';
+    const spec = { connections: ['long-lived'], servers: ['a', 'b', 'c'] } as const;
+    const { samples } = await run({ kind: 'write', connect, target, ...spec });
+    expect(samples.map(({ server, isOk }) => `${server} ${isOk}`)).toEqual([
+      ...['a false', 'b true', 'b false', 'c true'],
+    ]);
+    expect(readFileSync(join(dir, 'stored'), 'utf8')).toMatch(/^open b\nwrite\nwrite\nopen c\n/);
+  });
+
   it('does not count a redirect as served', async () => {
     const target = await serve((_, response) =>
       response.writeHead(301, { location: 'https://example.org/' }).end(),

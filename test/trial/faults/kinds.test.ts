@@ -1,8 +1,17 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { createStubLab } from '../../../src/lab/state/lab.ts';
 import type { ShellResult } from '../../../src/lab/state/machine.ts';
 import { buildInjectScript, buildRevertScript } from '../../../src/trial/faults/guest-script.ts';
 import type { FaultContext } from '../../../src/trial/faults/kind.ts';
@@ -201,6 +210,20 @@ nft() {
     },
   );
 
+  it('drops every protocol in a partition, and spares only the machines that are no nodes', async () => {
+    const { kind, fault, readRules } = createMachine('partition');
+    await kind.inject({ ...fault, machines: createStubLab('default').machines });
+    expect(
+      readRules()
+        .match(/.* return/g)
+        ?.map((rule) => rule.trim()),
+    ).toEqual([
+      'ip saddr { 192.168.56.13, 127.0.0.1 } return',
+      'ip daddr { 192.168.56.13, 127.0.0.1 } return',
+      'meta l4proto { igmp, ipv6-icmp } return',
+    ]);
+  });
+
   it.each([
     [false, null],
     [true, 'Its firewall rules have dropped no packet.'],
@@ -214,6 +237,23 @@ nft() {
       expect(await kind.findMissingEffect?.(fault)).toBe(text);
     },
   );
+});
+
+// The script needs GNU stat and find, as on the VMs.
+it.runIf(process.platform === 'linux').each([
+  [5, null],
+  [600, 'Nothing was writing to a file below its path.'],
+])('judges the effect of fill-disk on data that is %i s old', async (ageSeconds, text) => {
+  const path = mkdtempSync(join(tmpdir(), 'halab-fault-'));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  for (const name of ['data', 'halab-fault-fill']) writeFileSync(join(path, name), '');
+  utimesSync(join(path, 'data'), 0, Date.now() / 1000 - ageSeconds);
+  const runAsRoot = async (_: string, input: string) => ({
+    ...done,
+    exitCode: spawnSync('bash', { input }).status ?? 1,
+  });
+  const fault = { ...createFault([], { path }, null), shell: { runAsRoot } };
+  expect(await getFaultKind('fill-disk').findMissingEffect?.(fault)).toBe(text);
 });
 
 describe('fail-disk', () => {

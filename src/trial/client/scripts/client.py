@@ -59,12 +59,12 @@ class Command:
         self.server = server
         # One bash serves all requests, because starting it takes 0.1 s under emulation.
         loop = """while read -r record server; do
-            (eval "$1") > /dev/null 2> "$2" < /dev/null
+            { eval "$3" && set -- "$1" "$2" && (eval "$1"); } > /dev/null 2> "$2" < /dev/null
             status=$?; read -r error < "$2"; echo "$status $error"
         done"""
         error_file = os.path.join(os.path.dirname(__file__), "stderr")
         Command.shell = Command.shell or subprocess.Popen(
-            ["bash", "-a", "-c", loop, "client", config["target"], error_file],
+            ["bash", "-a", "-c", loop, "client", config["target"], error_file, config.get("connect", "")],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             bufsize=0,
@@ -73,21 +73,26 @@ class Command:
 
     def write(self, record):
         import select
-        import signal
 
         self.shell.stdin.write(f"{record} {self.server}\n".encode())
         timeout_seconds = config.get("timeoutSeconds")
         if not select.select([self.shell.stdout], [], [], timeout_seconds)[0]:
-            with Command.shell as shell:
-                os.killpg(shell.pid, signal.SIGKILL)
-            Command.shell = None
+            self.kill()
             raise OSError(f"no response within {timeout_seconds} s")
         status, error = self.shell.stdout.readline().decode(errors="replace").split(" ", 1)
         if status != "0":
             raise OSError(error.strip() or f"exit code {status}")
 
+    def kill(self):
+        import signal
+
+        with Command.shell as shell:
+            os.killpg(shell.pid, signal.SIGKILL)
+        Command.shell = None
+
     def close(self):
-        pass
+        if Command.shell and "connect" in config:
+            self.kill()
 
 
 class Http:
@@ -260,7 +265,7 @@ def send_requests(connection):
             error = cause.strerror or str(cause)
             servers.append(servers.pop(0))
         now = time.monotonic()
-        is_chosen = server and "server" in config["target"]
+        is_chosen = server and "server" in config["target"] + config.get("connect", "")
         series = f"{connection}@{server}" if is_chosen else connection
         log(time.time(), record, now - previous, series, error)
         previous = now

@@ -12,8 +12,9 @@ const guestFault = defineGuestFault('fill-disk', {
   revert: removeFiles,
   effect: {
     // The file is missing if the file system has moved to another node.
-    test: '[ ! -e "$path/halab-fault-fill" ] || [ "$(stat -f -c %a -- "$path")" = 0 ]',
-    missing: 'The file system has free space again.',
+    test: `filled_at=$(stat -c %W -- "$path/halab-fault-fill") || exit 0
+      [ "$(find "$path/" -xdev -type f ! -name 'halab-fault-*' -newermt @$((filled_at - 20)))" ]`,
+    missing: 'Nothing was writing to a file below its path.',
   },
 });
 

@@ -20,42 +20,22 @@ type Pair = Strings<'dependent' | 'primary'> & { role: 'Promoted' | null };
 const message = defineMessages({
   'colocated.expected': (spec: z.infer<typeof schema>) =>
     `${formatSelector(spec.resource, 'A')} is colocated with ${spec.role === undefined ? '' : 'the promoted instance of '}${formatSelector(spec.with)}`,
-  'colocated.ok': ({ dependent: dependentResource, primary: primaryResource, role }: Pair) =>
-    `The configuration keeps ${dependentResource} on the node where ${primaryResource} is ${role === null ? 'running' : 'promoted'}.`,
-  'colocated.not-mandatory': ({
-    constraint: constraintId,
-    dependent: dependentResource,
-    primary: primaryResource,
-  }: Pair & Strings<'constraint'>) =>
-    `The colocation ${constraintId} of ${dependentResource} and ${primaryResource} does not keep them together.`,
-  'colocated.role-missing': ({
-    constraint: constraintId,
-    dependent: dependentResource,
-    primary: primaryResource,
-  }: Pair & Strings<'constraint'>) =>
-    `The colocation ${constraintId} does not require the Promoted role of ${primaryResource}, so ${dependentResource} could run on a node where ${primaryResource} is not promoted.`,
-  'colocated.reversed': ({
-    dependent: dependentResource,
-    primary: primaryResource,
-    onlyPromoted,
-  }: Pair & { onlyPromoted: boolean }) =>
-    `The colocation is reversed: the configuration makes ${onlyPromoted ? 'the promoted instance of ' : ''}${primaryResource} follow ${dependentResource}, but ${dependentResource} should follow ${primaryResource}. Put the dependent resource in "rsc", and the resource that it depends on in "with-rsc" (or earlier in a group).`,
-  'colocated.common-primary': ({
-    dependent: dependentResource,
-    primary: primaryResource,
-    common: thirdResource,
-  }: Pair & Strings<'common'>) =>
-    `${dependentResource} and ${primaryResource} are both colocated with ${thirdResource}, but ${dependentResource} is not colocated with ${primaryResource}. As a result, ${dependentResource} can keep running on a node where ${primaryResource} cannot run.`,
-  'colocated.common-dependent': ({
-    dependent: dependentResource,
-    primary: primaryResource,
-    common: thirdResource,
-  }: Pair & Strings<'common'>) =>
-    `The configuration makes ${thirdResource} follow both ${dependentResource} and ${primaryResource}, but nothing makes ${dependentResource} follow ${primaryResource}. Put ${dependentResource}, or its group, in the "rsc" attribute of the colocation.`,
-  'colocated.by-chance': ({ dependent: dependentResource, primary: primaryResource }: Pair) =>
-    `${dependentResource} and ${primaryResource} happen to be on the same node, but nothing in the configuration keeps them together.`,
-  'colocated.missing': ({ dependent: dependentResource, primary: primaryResource }: Pair) =>
-    `No group or colocation constraint keeps ${dependentResource} with ${primaryResource}.`,
+  'colocated.ok': ({ dependent, primary, role }: Pair) =>
+    `The configuration keeps ${dependent} on the node where ${primary} is ${role === null ? 'running' : 'promoted'}.`,
+  'colocated.not-mandatory': ({ constraint, dependent, primary }: Pair & Strings<'constraint'>) =>
+    `The colocation ${constraint} of ${dependent} and ${primary} does not keep them together.`,
+  'colocated.role-missing': ({ constraint, dependent, primary }: Pair & Strings<'constraint'>) =>
+    `The colocation ${constraint} does not require the Promoted role of ${primary}, so ${dependent} could run on a node where ${primary} is not promoted.`,
+  'colocated.reversed': ({ dependent, primary, onlyPromoted }: Pair & { onlyPromoted: boolean }) =>
+    `The colocation is reversed: the configuration makes ${onlyPromoted ? 'the promoted instance of ' : ''}${primary} follow ${dependent}, but ${dependent} should follow ${primary}. Put the dependent resource in "rsc", and the resource that it depends on in "with-rsc" (or earlier in a group).`,
+  'colocated.common-primary': ({ dependent, primary, common }: Pair & Strings<'common'>) =>
+    `${dependent} and ${primary} are both colocated with ${common}, but ${dependent} is not colocated with ${primary}. As a result, ${dependent} can keep running on a node where ${primary} cannot run.`,
+  'colocated.common-dependent': ({ dependent, primary, common }: Pair & Strings<'common'>) =>
+    `The configuration makes ${common} follow both ${dependent} and ${primary}, but nothing makes ${dependent} follow ${primary}. Put ${dependent}, or its group, in the "rsc" attribute of the colocation.`,
+  'colocated.by-chance': ({ dependent, primary }: Pair) =>
+    `${dependent} and ${primary} happen to be on the same node, but nothing in the configuration keeps them together.`,
+  'colocated.missing': ({ dependent, primary }: Pair) =>
+    `No group or colocation constraint keeps ${dependent} with ${primary}.`,
 });
 
 /** Checks that the configuration, and not chance, keeps one resource on the node of another. */

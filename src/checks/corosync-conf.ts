@@ -40,18 +40,18 @@ const message = defineMessages({
   'corosync-conf.node-missing': ({
     machine,
     node,
-    listed: listedNodes,
+    listed,
   }: Strings<'machine' | 'node'> & { listed: string[] }) =>
-    `corosync.conf on ${machine} has no node with the name ${node}: it lists ${formatList(listedNodes)}.`,
+    `corosync.conf on ${machine} has no node with the name ${node}: it lists ${formatList(listed)}.`,
   'corosync-conf.no-address': ({ machine, node }: Strings<'machine' | 'node'>) =>
     `corosync.conf on ${machine} gives ${node} no address: its node block lacks "ring0_addr" (spelled with the digit zero).`,
   'corosync-conf.wrong-address': ({
     machine,
     node,
     addresses,
-    wanted: expectedAddress,
+    wanted,
   }: Strings<'machine' | 'node'> & { addresses: LinkAddress[]; wanted: string | undefined }) =>
-    `corosync.conf on ${machine} gives ${node} the address ${formatList(addresses.map(formatLinkAddress))}, but that node's address on the cluster network is ${expectedAddress}.`,
+    `corosync.conf on ${machine} gives ${node} the address ${formatList(addresses.map(formatLinkAddress))}, but that node's address on the cluster network is ${wanted}.`,
   'corosync-conf.wrong-link': (
     link: LinkAddress & Strings<'machine' | 'node' | 'network' | 'wanted'>,
   ) =>

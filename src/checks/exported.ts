@@ -37,16 +37,16 @@ const message = defineMessages({
     server,
     path,
     clients,
-    wanted: expectedClient,
+    wanted,
   }: Export & { clients: string[]; wanted: string | undefined }) =>
-    `${server} exports ${path} to ${formatList(clients)}, but it should export that directory to ${expectedClient}.`,
+    `${server} exports ${path} to ${formatList(clients)}, but it should export that directory to ${wanted}.`,
   'exported.options-missing': ({
     server,
     path,
-    missing: missingOptions,
-    actual: actualOptions,
+    missing,
+    actual,
   }: Export & { missing: string[]; actual: readonly string[] }) =>
-    `${server} exports ${path} without ${formatList(missingOptions)} (its options: ${actualOptions.join(',')}).`,
+    `${server} exports ${path} without ${formatList(missing)} (its options: ${actual.join(',')}).`,
 });
 
 /**

@@ -57,39 +57,35 @@ const message = defineMessages({
     `Fencing with ${formatList(deviceIds)} has been tested: ${formatList(proofs.map(({ node, by }) => `${node} was fenced by ${by}`))}.`,
   'fencing.no-device': () => 'The cluster has no fence device.',
   'fencing.node-not-covered': ({ node }: Strings<'node'>) => `No fence device can fence ${node}.`,
-  'fencing.dummy-device': ({ id: deviceId, agent }: Strings<'id' | 'agent'>) =>
-    `The fence device ${deviceId} (${agent}) reports success without powering anything off, and the cluster may use it instead of a real device.`,
+  'fencing.dummy-device': ({ id, agent }: Strings<'id' | 'agent'>) =>
+    `The fence device ${id} (${agent}) reports success without powering anything off, and the cluster may use it instead of a real device.`,
   'fencing.disabled': ({ ids: deviceIds, nodes }: { ids: string[]; nodes: string[] }) =>
     `Fencing is disabled: stonith-enabled (fencing-enabled in newer versions) is false. The cluster therefore does not use ${formatList(deviceIds)} to fence ${formatList(nodes)}.`,
   'fencing.unreliable-agent': ({
-    id: deviceId,
+    id,
     agent,
     defect,
   }: Strings<'id' | 'agent'> & { defect: FenceAgentDefect }) =>
-    defectTemplates[defect](`${deviceId} (${agent})`),
-  'fencing.device-disabled': ({ id: deviceId }: Strings<'id'>) =>
-    `The fence device ${deviceId} is disabled (target-role=Stopped).`,
-  'fencing.harmless-action': ({
-    id: deviceId,
-    parameter,
-    action,
-  }: Strings<'id' | 'parameter' | 'action'>) =>
-    `The fence device ${deviceId} does not power anything off, because it is configured with "${parameter}=${action}".`,
-  'fencing.sbd-not-running': ({ id: deviceId, node }: Strings<'id' | 'node'>) =>
-    `The fence device ${deviceId} relies on SBD, which is not running on ${node}.`,
-  'fencing.not-a-target': ({ id: deviceId, targets }: { id: string; targets: string[] }) =>
-    `The fence device ${deviceId} lists ${targets.length === 0 ? 'no node' : `only ${formatList(targets)}`} as a target in pcmk_host_map or pcmk_host_list.`,
+    defectTemplates[defect](`${id} (${agent})`),
+  'fencing.device-disabled': ({ id }: Strings<'id'>) =>
+    `The fence device ${id} is disabled (target-role=Stopped).`,
+  'fencing.harmless-action': ({ id, parameter, action }: Strings<'id' | 'parameter' | 'action'>) =>
+    `The fence device ${id} does not power anything off, because it is configured with "${parameter}=${action}".`,
+  'fencing.sbd-not-running': ({ id, node }: Strings<'id' | 'node'>) =>
+    `The fence device ${id} relies on SBD, which is not running on ${node}.`,
+  'fencing.not-a-target': ({ id, targets }: { id: string; targets: string[] }) =>
+    `The fence device ${id} lists ${targets.length === 0 ? 'no node' : `only ${formatList(targets)}`} as a target in pcmk_host_map or pcmk_host_list.`,
   'fencing.device-banned': ({
-    id: deviceId,
-    constraint: constraintId,
+    id,
+    constraint,
     node,
     target,
   }: Strings<'id' | 'constraint' | 'node' | 'target'>) =>
-    `The constraint ${constraintId} bans the fence device ${deviceId} from ${node}. No node is left that could use the device to fence ${target}, and ${target} cannot fence itself.`,
-  'fencing.no-unfencing': ({ id: deviceId }: Strings<'id'>) =>
-    `The fence device ${deviceId} uses SCSI reservations but lacks the meta attribute provides=unfencing, so Pacemaker does not register a node's key before it starts resources there.`,
-  'fencing.shared-key': ({ id: deviceId, key }: Strings<'id' | 'key'>) =>
-    `The fence device ${deviceId} has the reservation key ${key} for more than one node in pcmk_host_map. Each node needs a key of its own.`,
+    `The constraint ${constraint} bans the fence device ${id} from ${node}. No node is left that could use the device to fence ${target}, and ${target} cannot fence itself.`,
+  'fencing.no-unfencing': ({ id }: Strings<'id'>) =>
+    `The fence device ${id} uses SCSI reservations but lacks the meta attribute provides=unfencing, so Pacemaker does not register a node's key before it starts resources there.`,
+  'fencing.shared-key': ({ id, key }: Strings<'id' | 'key'>) =>
+    `The fence device ${id} has the reservation key ${key} for more than one node in pcmk_host_map. Each node needs a key of its own.`,
   'fencing.history-unavailable': ({ node }: Strings<'node'>) =>
     `Pacemaker on ${node} did not report its fencing history, so halab cannot tell whether fencing has been tested.`,
   'fencing.attempt-failed': ({ node, reason }: Strings<'node' | 'reason'>) =>

@@ -52,83 +52,67 @@ type Location = { reportedBy: string; nodes: string[] };
 const message = defineMessages({
   'health.cluster-maintenance': () =>
     'The whole cluster is in maintenance mode (maintenance-mode), so it does not start, stop or monitor anything.',
-  'health.orphaned': ({ id: resourceId }: Id) =>
-    `${resourceId} is orphaned: it is still running but is no longer in the configuration.`,
-  'health.node-maintenance': ({ id: resourceId, node }: Strings<'id' | 'node'>) =>
-    `${resourceId} runs on ${node}, which is in maintenance mode, so the cluster does not manage it.`,
-  'health.maintenance': ({ id: resourceId }: Id) =>
-    `${resourceId} is in maintenance mode, so the cluster does not manage it.`,
-  'health.unmanaged': ({ id: resourceId }: Id) =>
-    `${resourceId} is unmanaged (is-managed=false), so the cluster would not recover it.`,
-  'health.failed': ({ id: resourceId, failure }: Id & { failure: FailedAction | null }) =>
-    `${resourceId} has failed${failure === null ? '' : `: ${formatFailedAction(failure)}`}. Run "crm_mon -1" for details.`,
-  'health.blocked': ({ id: resourceId }: Id) =>
-    `${resourceId} is blocked: the cluster no longer acts on it. Run "crm_mon -1rf" to see why.`,
+  'health.orphaned': ({ id }: Id) =>
+    `${id} is orphaned: it is still running but is no longer in the configuration.`,
+  'health.node-maintenance': ({ id, node }: Strings<'id' | 'node'>) =>
+    `${id} runs on ${node}, which is in maintenance mode, so the cluster does not manage it.`,
+  'health.maintenance': ({ id }: Id) =>
+    `${id} is in maintenance mode, so the cluster does not manage it.`,
+  'health.unmanaged': ({ id }: Id) =>
+    `${id} is unmanaged (is-managed=false), so the cluster would not recover it.`,
+  'health.failed': ({ id, failure }: Id & { failure: FailedAction | null }) =>
+    `${id} has failed${failure === null ? '' : `: ${formatFailedAction(failure)}`}. Run "crm_mon -1" for details.`,
+  'health.blocked': ({ id }: Id) =>
+    `${id} is blocked: the cluster no longer acts on it. Run "crm_mon -1rf" to see why.`,
   'health.blocked-multiple-active': ({
-    id: resourceId,
+    id,
     culprit: duplicatedResourceId,
     nodes,
   }: Strings<'id' | 'culprit'> & { nodes: string[] }) =>
-    `${resourceId} is blocked: ${duplicatedResourceId === resourceId ? 'it' : duplicatedResourceId} is active on ${formatList(nodes)} at the same time, and multiple-active=block prevents recovery. Stop the extra instance manually, then run "crm_resource --refresh --resource ${duplicatedResourceId}".`,
-  'health.blocked-on-fail': ({ id: resourceId, failure }: Id & { failure: FailedAction }) =>
-    `${resourceId} is blocked: ${formatFailedAction(failure)}, and on-fail=block prevents recovery. Fix the cause, then run "crm_resource --cleanup --resource ${resourceId}".`,
+    `${id} is blocked: ${duplicatedResourceId === id ? 'it' : duplicatedResourceId} is active on ${formatList(nodes)} at the same time, and multiple-active=block prevents recovery. Stop the extra instance manually, then run "crm_resource --refresh --resource ${duplicatedResourceId}".`,
+  'health.blocked-on-fail': ({ id, failure }: Id & { failure: FailedAction }) =>
+    `${id} is blocked: ${formatFailedAction(failure)}, and on-fail=block prevents recovery. Fix the cause, then run "crm_resource --cleanup --resource ${id}".`,
   'health.blocked-failed-stop': ({
-    id: resourceId,
+    id,
     failure,
     lacksDevice,
   }: Id & { failure: FailedAction; lacksDevice: boolean }) =>
-    `${resourceId} is blocked: ${formatFailedAction(failure)}, and the cluster cannot continue safely without ${lacksDevice ? 'a fence device' : 'fencing'}.`,
-  'health.blocked-ticket': ({
-    id: resourceId,
-    ticket,
-    constraint: constraintId,
-  }: Strings<'id' | 'ticket' | 'constraint'>) =>
-    `${resourceId} is blocked: it needs the cluster ticket ${ticket}, which is not granted, and the constraint ${constraintId} sets loss-policy=freeze.`,
-  'health.disabled': ({ id: resourceId }: Id) =>
-    `${resourceId} is configured but disabled (target-role=Stopped).`,
-  'health.all-stopped': ({ id: resourceId }: Id) =>
-    `${resourceId} is not started: the cluster property stop-all-resources stops everything.`,
-  'health.no-quorum': ({ id: resourceId }: Id) =>
-    `${resourceId} is not started: the cluster has no quorum.`,
-  'health.no-fence-device': ({ id: resourceId }: Id) =>
-    `${resourceId} is not started. Fencing is enabled and there is no fence device, so the cluster starts nothing.`,
-  'health.waiting-for-fencing': ({ id: resourceId, node }: Strings<'id' | 'node'>) =>
-    `${resourceId} is not started: ${node} is unclean, and the cluster waits until it is fenced.`,
-  'health.no-eligible-node': ({ id: resourceId }: Id) =>
-    `${resourceId} is not started: no node can run it.`,
+    `${id} is blocked: ${formatFailedAction(failure)}, and the cluster cannot continue safely without ${lacksDevice ? 'a fence device' : 'fencing'}.`,
+  'health.blocked-ticket': ({ id, ticket, constraint }: Strings<'id' | 'ticket' | 'constraint'>) =>
+    `${id} is blocked: it needs the cluster ticket ${ticket}, which is not granted, and the constraint ${constraint} sets loss-policy=freeze.`,
+  'health.disabled': ({ id }: Id) => `${id} is configured but disabled (target-role=Stopped).`,
+  'health.all-stopped': ({ id }: Id) =>
+    `${id} is not started: the cluster property stop-all-resources stops everything.`,
+  'health.no-quorum': ({ id }: Id) => `${id} is not started: the cluster has no quorum.`,
+  'health.no-fence-device': ({ id }: Id) =>
+    `${id} is not started. Fencing is enabled and there is no fence device, so the cluster starts nothing.`,
+  'health.waiting-for-fencing': ({ id, node }: Strings<'id' | 'node'>) =>
+    `${id} is not started: ${node} is unclean, and the cluster waits until it is fenced.`,
+  'health.no-eligible-node': ({ id }: Id) => `${id} is not started: no node can run it.`,
   'health.nodes-unavailable': ({ nodes, state }: { nodes: string[]; state: UnavailableState }) =>
     `${formatList(nodes)} ${nodes.length === 1 ? 'is' : 'are'} ${unavailableTexts[state]}.`,
-  'health.banned': ({ constraint: constraintId, node }: Strings<'constraint' | 'node'>) =>
-    `The constraint ${constraintId} bans the resource from ${node}.`,
+  'health.banned': ({ constraint, node }: Strings<'constraint' | 'node'>) =>
+    `The constraint ${constraint} bans the resource from ${node}.`,
   'health.failed-on-node': ({ operation, node, reason }: FailedAction) =>
     `The resource's ${operation} operation failed on ${node} (${reason}).`,
-  'health.stopped-after-failure': ({ id: resourceId, failure }: Id & { failure: FailedAction }) =>
-    `${resourceId} is not started: ${formatFailedAction(failure)}.`,
-  'health.not-started': ({ id: resourceId }: Id) =>
-    `${resourceId} is configured, but not started anywhere.`,
-  'health.in-transition': ({ id: resourceId, action }: Strings<'id' | 'action'>) =>
-    `${resourceId} is still ${action.toLowerCase()}.`,
+  'health.stopped-after-failure': ({ id, failure }: Id & { failure: FailedAction }) =>
+    `${id} is not started: ${formatFailedAction(failure)}.`,
+  'health.not-started': ({ id }: Id) => `${id} is configured, but not started anywhere.`,
+  'health.in-transition': ({ id, action }: Strings<'id' | 'action'>) =>
+    `${id} is still ${action.toLowerCase()}.`,
   'health.node-unreachable': ({
-    id: resourceId,
+    id,
     reportedBy: reportingNode,
     node,
     reason,
   }: Strings<'id' | 'reportedBy' | 'node' | 'reason'>) =>
-    `${reportingNode} reports ${resourceId} as started on ${node}, but ${node} cannot be reached (${reason}).`,
-  'health.node-lost': ({
-    id: resourceId,
-    node,
-    unclean,
-  }: Strings<'id' | 'node'> & { unclean: boolean }) =>
-    `${resourceId} was last seen on ${node}, which is ${unclean ? 'unclean' : 'offline'}.`,
-  'health.nodes-disagree': ({
-    id: resourceId,
-    first,
-    second,
-  }: Id & { first: Location; second: Location }) =>
-    `The nodes do not agree: ${first.reportedBy} sees ${resourceId} on ${formatList(first.nodes)}, but ${second.reportedBy} sees it on ${formatList(second.nodes)}.`,
-  'health.split-brain': ({ id: resourceId, nodes }: Id & { nodes: string[] }) =>
-    `${formatList(nodes)} ${nodes.length === 2 ? 'both' : 'all'} claim to run ${resourceId}: the cluster is partitioned.`,
+    `${reportingNode} reports ${id} as started on ${node}, but ${node} cannot be reached (${reason}).`,
+  'health.node-lost': ({ id, node, unclean }: Strings<'id' | 'node'> & { unclean: boolean }) =>
+    `${id} was last seen on ${node}, which is ${unclean ? 'unclean' : 'offline'}.`,
+  'health.nodes-disagree': ({ id, first, second }: Id & { first: Location; second: Location }) =>
+    `The nodes do not agree: ${first.reportedBy} sees ${id} on ${formatList(first.nodes)}, but ${second.reportedBy} sees it on ${formatList(second.nodes)}.`,
+  'health.split-brain': ({ id, nodes }: Id & { nodes: string[] }) =>
+    `${formatList(nodes)} ${nodes.length === 2 ? 'both' : 'all'} claim to run ${id}: the cluster is partitioned.`,
 });
 
 /**

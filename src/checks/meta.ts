@@ -6,19 +6,15 @@ import { isSameSetting } from './settings.ts';
 import { type CheckResult, misconfigured } from './verdict.ts';
 
 const message = defineMessages({
-  'meta.not-set': ({
-    id: resourceId,
-    name,
-    wanted: expectedValue,
-  }: Strings<'id' | 'name' | 'wanted'>) =>
-    `${resourceId} does not set the meta attribute ${name}; it should be ${expectedValue}.`,
+  'meta.not-set': ({ id, name, wanted }: Strings<'id' | 'name' | 'wanted'>) =>
+    `${id} does not set the meta attribute ${name}; it should be ${wanted}.`,
   'meta.wrong-value': ({
-    id: resourceId,
+    id,
     name,
-    actual: actualValue,
-    wanted: expectedValue,
+    actual,
+    wanted,
   }: Strings<'id' | 'name' | 'actual' | 'wanted'>) =>
-    `${resourceId} has the meta attribute ${name}=${actualValue}, but the value should be ${expectedValue}.`,
+    `${id} has the meta attribute ${name}=${actual}, but the value should be ${wanted}.`,
 });
 
 /** Formats required meta attributes as the end of an expectation, or returns "" without any. */

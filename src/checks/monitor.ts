@@ -11,24 +11,24 @@ import { type CheckResult, misconfigured } from './verdict.ts';
 type Interval = { id: string; intervalSeconds: number };
 
 const message = defineMessages({
-  'monitor.missing': ({ id: resourceId }: Strings<'id'>) =>
-    `${resourceId} has no monitor operation, so a failure would go undetected.`,
-  'monitor.wrong-role': ({ id: resourceId, role }: { id: string; role: string | null }) =>
-    `The monitor of ${resourceId} never runs: it is configured for the role ${role}, and ${resourceId} is never in that role.`,
-  'monitor.zero-interval': ({ id: resourceId }: Strings<'id'>) =>
-    `The monitor of ${resourceId} never runs: its interval is 0.`,
-  'monitor.disabled': ({ id: resourceId }: Strings<'id'>) =>
-    `The monitor of ${resourceId} never runs: it is disabled (enabled=false).`,
-  'monitor.duplicate': ({ id: resourceId, intervalSeconds }: Interval) =>
-    `${resourceId} has two monitors with the interval ${intervalSeconds} s, and Pacemaker runs neither of them.`,
-  'monitor.ignored': ({ id: resourceId }: Strings<'id'>) =>
-    `The monitor of ${resourceId} runs, but the cluster ignores its failures (on-fail=ignore).`,
+  'monitor.missing': ({ id }: Strings<'id'>) =>
+    `${id} has no monitor operation, so a failure would go undetected.`,
+  'monitor.wrong-role': ({ id, role }: { id: string; role: string | null }) =>
+    `The monitor of ${id} never runs: it is configured for the role ${role}, and ${id} is never in that role.`,
+  'monitor.zero-interval': ({ id }: Strings<'id'>) =>
+    `The monitor of ${id} never runs: its interval is 0.`,
+  'monitor.disabled': ({ id }: Strings<'id'>) =>
+    `The monitor of ${id} never runs: it is disabled (enabled=false).`,
+  'monitor.duplicate': ({ id, intervalSeconds }: Interval) =>
+    `${id} has two monitors with the interval ${intervalSeconds} s, and Pacemaker runs neither of them.`,
+  'monitor.ignored': ({ id }: Strings<'id'>) =>
+    `The monitor of ${id} runs, but the cluster ignores its failures (on-fail=ignore).`,
   'monitor.too-slow': ({
-    id: resourceId,
+    id,
     intervalSeconds,
     maxIntervalSeconds,
   }: Interval & { maxIntervalSeconds: number }) =>
-    `The monitor of ${resourceId} runs every ${intervalSeconds} s; it should run at least every ${maxIntervalSeconds} s.`,
+    `The monitor of ${id} runs every ${intervalSeconds} s; it should run at least every ${maxIntervalSeconds} s.`,
 });
 
 /**

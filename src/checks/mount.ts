@@ -92,24 +92,24 @@ const message = defineMessages({
     machine,
     target: mountPoint,
     actual,
-    wanted: expectedType,
+    wanted,
   }: MountPoint & Strings<'actual' | 'wanted'>) =>
-    `On ${machine}, ${mountPoint} is a mount of type ${actual}, not ${expectedType}.`,
+    `On ${machine}, ${mountPoint} is a mount of type ${actual}, not ${wanted}.`,
   'mount.options-missing': ({
     machine,
     target: mountPoint,
-    missing: missingOptions,
+    missing,
     actual,
   }: MountPoint & { missing: string[]; actual: readonly string[] }) =>
-    `On ${machine}, ${mountPoint} should be mounted with ${formatList(missingOptions)}, but is not (its options: ${actual.join(',')}).`,
+    `On ${machine}, ${mountPoint} should be mounted with ${formatList(missing)}, but is not (its options: ${actual.join(',')}).`,
   'mount.server-timed-out': (mount: NfsMount & Strings<'server'>, { halab }) =>
     `${formatNfsMount(mount)}, but ${mount.server} is not responding, so reads will hang. Check that ${mount.server} is powered on ("${halab('status')}") and that its NFS server is running.`,
   'mount.unreadable': (mount: NfsMount & { output: string; exitCode: number }) =>
     `${formatNfsMount(mount)}, but cannot be read: ${mount.output || `exit code ${mount.exitCode}`}.`,
   'mount.not-managed': ({ machine, target: mountPoint }: MountPoint) =>
     `${mountPoint} is mounted on ${machine}, but not by a cluster resource with the Filesystem agent, which this task requires.`,
-  'mount.resource-unmanaged': ({ id: resourceId, target: mountPoint }: Strings<'id' | 'target'>) =>
-    `The resource ${resourceId} mounted ${mountPoint}, but the resource is unmanaged, so it would not fail over.`,
+  'mount.resource-unmanaged': ({ id, target: mountPoint }: Strings<'id' | 'target'>) =>
+    `The resource ${id} mounted ${mountPoint}, but the resource is unmanaged, so it would not fail over.`,
 });
 
 /** Checks where a directory is mounted, from what, whether it is readable, and who mounted it. */

@@ -26,32 +26,18 @@ const message = defineMessages({
     `No move constraints or failures remain for ${formatSelector(selector)}`,
   'no-leftovers.ok': ({ ids: resourceIds }: { ids: string[] }) =>
     `No move constraint, ban or failure remains for ${formatList(resourceIds)}.`,
-  'no-leftovers.move-constraint': ({
-    constraint: constraintId,
-    id: resourceId,
-    node,
-    isBan,
-    hasLifetime,
-  }: MoveConstraint) =>
-    `The constraint ${constraintId} is left over from a manual move. It ${isBan ? `bans ${resourceId} from` : `pins ${resourceId} to`} ${node ?? 'a node'} ${hasLifetime ? 'until its lifetime expires' : 'permanently'}. Remove it with "crm_resource --clear --resource ${resourceId}".`,
-  'no-leftovers.ban': ({
-    constraint: constraintId,
-    id: resourceId,
-    node,
-  }: Strings<'constraint' | 'id' | 'node'>) =>
-    `The constraint ${constraintId} bans ${resourceId} from ${node}.`,
+  'no-leftovers.move-constraint': ({ constraint, id, node, isBan, hasLifetime }: MoveConstraint) =>
+    `The constraint ${constraint} is left over from a manual move. It ${isBan ? `bans ${id} from` : `pins ${id} to`} ${node ?? 'a node'} ${hasLifetime ? 'until its lifetime expires' : 'permanently'}. Remove it with "crm_resource --clear --resource ${id}".`,
+  'no-leftovers.ban': ({ constraint, id, node }: Strings<'constraint' | 'id' | 'node'>) =>
+    `The constraint ${constraint} bans ${id} from ${node}.`,
   'no-leftovers.fail-count': ({
-    id: resourceId,
+    id,
     node,
     count,
   }: Strings<'id' | 'node'> & { count: number | 'INFINITY' }) =>
-    `${resourceId} has a fail count of ${count} on ${node}${count === 'INFINITY' ? ', so it cannot run there' : ''}. ${formatCleanupHint(resourceId)}`,
-  'no-leftovers.failed-action': ({
-    id: resourceId,
-    node,
-    operation,
-  }: Strings<'id' | 'node' | 'operation'>) =>
-    `Pacemaker still lists a failed ${operation} of ${resourceId} on ${node}. ${formatCleanupHint(resourceId)}`,
+    `${id} has a fail count of ${count} on ${node}${count === 'INFINITY' ? ', so it cannot run there' : ''}. ${formatCleanupHint(id)}`,
+  'no-leftovers.failed-action': ({ id, node, operation }: Strings<'id' | 'node' | 'operation'>) =>
+    `Pacemaker still lists a failed ${operation} of ${id} on ${node}. ${formatCleanupHint(id)}`,
 });
 
 /**

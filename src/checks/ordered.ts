@@ -23,23 +23,20 @@ const formatAction = (action: string): string => (action === 'promote' ? 'promot
 const message = defineMessages({
   'ordered.expected': ({ first, then, action }: z.infer<typeof schema>) =>
     `${formatSelector(first, 'A')} is ${formatAction(action)} before ${formatSelector(then)} is started`,
-  'ordered.ok': ({ first: firstResource, second: secondResource, action }: Order) =>
-    `${firstResource} is ${formatAction(action)} before ${secondResource} starts, and ${action === 'promote' ? 'demoted' : 'stopped'} after ${secondResource} stops.`,
-  'ordered.start-ok': ({ first: firstResource, second: secondResource, action }: Order) =>
-    `${firstResource} is ${formatAction(action)} before ${secondResource} starts.`,
-  'ordered.reversed': ({ first: firstResource, second: secondResource }: Order) =>
-    `The order is reversed: ${secondResource} is started before ${firstResource}.`,
-  'ordered.start-only': ({ first: firstResource, second: secondResource }: Order) =>
-    `${secondResource} only waits for ${firstResource} to start, not for its promotion. Set "first-action=promote" in the order constraint.`,
-  'ordered.not-mandatory': ({ constraint: constraintId }: Strings<'constraint'>) =>
-    `The order constraint ${constraintId} does not enforce the order.`,
-  'ordered.wrong-then-action': ({
-    constraint: constraintId,
-    second: secondResource,
-  }: Strings<'constraint' | 'second'>) =>
-    `The order constraint ${constraintId} does not delay the start of ${secondResource}. If "then-action" is not set, it takes the value of "first-action", which is "promote" here. The constraint therefore only delays the promotion of ${secondResource}, which never happens. Set "then-action=start".`,
-  'ordered.missing': ({ first: firstResource, second: secondResource }: Order) =>
-    `No group or order constraint makes ${secondResource} wait for ${firstResource}.`,
+  'ordered.ok': ({ first, second, action }: Order) =>
+    `${first} is ${formatAction(action)} before ${second} starts, and ${action === 'promote' ? 'demoted' : 'stopped'} after ${second} stops.`,
+  'ordered.start-ok': ({ first, second, action }: Order) =>
+    `${first} is ${formatAction(action)} before ${second} starts.`,
+  'ordered.reversed': ({ first, second }: Order) =>
+    `The order is reversed: ${second} is started before ${first}.`,
+  'ordered.start-only': ({ first, second }: Order) =>
+    `${second} only waits for ${first} to start, not for its promotion. Set "first-action=promote" in the order constraint.`,
+  'ordered.not-mandatory': ({ constraint }: Strings<'constraint'>) =>
+    `The order constraint ${constraint} does not enforce the order.`,
+  'ordered.wrong-then-action': ({ constraint, second }: Strings<'constraint' | 'second'>) =>
+    `The order constraint ${constraint} does not delay the start of ${second}. If "then-action" is not set, it takes the value of "first-action", which is "promote" here. The constraint therefore only delays the promotion of ${second}, which never happens. Set "then-action=start".`,
+  'ordered.missing': ({ first, second }: Order) =>
+    `No group or order constraint makes ${second} wait for ${first}.`,
 });
 
 /**

@@ -55,39 +55,39 @@ function formatExpectation(spec: Spec): string {
 
 const message = defineMessages({
   'resource.expected': formatExpectation,
-  'resource.ok': ({ id: resourceId, nodes, monitored }: OnNodes & { monitored: boolean }) =>
-    `${resourceId} is started on ${formatList(nodes)}, managed${monitored ? ' and monitored' : ''}.`,
+  'resource.ok': ({ id, nodes, monitored }: OnNodes & { monitored: boolean }) =>
+    `${id} is started on ${formatList(nodes)}, managed${monitored ? ' and monitored' : ''}.`,
   'resource.missing': ({ agent }: Strings<'agent'>) =>
     `The cluster has no resource with the agent ${agent}.`,
-  'resource.other-agent': ({ id: resourceId, agent }: Strings<'id' | 'agent'>) =>
-    `There is a similar resource, ${resourceId}, but it uses the agent ${agent}.`,
+  'resource.other-agent': ({ id, agent }: Strings<'id' | 'agent'>) =>
+    `There is a similar resource, ${id}, but it uses the agent ${agent}.`,
   'resource.parameters-differ': ({ agent }: Strings<'agent'>) =>
     `No ${agent} resource has the required parameters.`,
-  'resource.orphaned': ({ id: resourceId }: Strings<'id'>) =>
-    `${resourceId} is still running, but is orphaned: it is no longer in the configuration.`,
+  'resource.orphaned': ({ id }: Strings<'id'>) =>
+    `${id} is still running, but is orphaned: it is no longer in the configuration.`,
   'resource.duplicate': ({ ids: resourceIds }: { ids: string[] }) =>
     `${formatList(resourceIds)} are duplicate resources and would conflict. Keep only one.`,
   'resource.started-by-systemd': ({ unit, machines }: { unit: string; machines: string[] }) =>
     `systemd started ${unit} on ${formatList(machines)}, outside the cluster, so that instance would not fail over.`,
-  'resource.also-outside-cluster': ({ id: resourceId }: Strings<'id'>) =>
-    `The cluster runs ${resourceId}, but the same service is also running outside the cluster.`,
+  'resource.also-outside-cluster': ({ id }: Strings<'id'>) =>
+    `The cluster runs ${id}, but the same service is also running outside the cluster.`,
   'resource.wrong-interface': ({
-    id: resourceId,
+    id,
     nic,
     wanted: clusterInterface,
   }: Strings<'id' | 'nic' | 'wanted'>) =>
-    `${resourceId} puts the address on ${nic} (its "nic" parameter), but that interface is not on the network of this address, so the address is not announced to clients. The address belongs on ${clusterInterface}.`,
-  'resource.multiple-active': ({ id: resourceId, nodes }: OnNodes) =>
-    `${resourceId} is started on ${formatList(nodes)} at once, but only one node may run it.`,
-  'resource.cloned': ({ id: resourceId, clone: cloneId }: Strings<'id' | 'clone'>) =>
-    `${resourceId} should run on only one node, but it is in the clone ${cloneId}, so it can run on every node at once.`,
+    `${id} puts the address on ${nic} (its "nic" parameter), but that interface is not on the network of this address, so the address is not announced to clients. The address belongs on ${clusterInterface}.`,
+  'resource.multiple-active': ({ id, nodes }: OnNodes) =>
+    `${id} is started on ${formatList(nodes)} at once, but only one node may run it.`,
+  'resource.cloned': ({ id, clone: cloneId }: Strings<'id' | 'clone'>) =>
+    `${id} should run on only one node, but it is in the clone ${cloneId}, so it can run on every node at once.`,
   'resource.not-on-node': ({
-    id: resourceId,
+    id,
     nodes,
-    missing: missingNodes,
+    missing,
     failure,
   }: OnNodes & { missing: string[]; failure: FailedAction | null }) =>
-    `${resourceId} is started on ${formatList(nodes)}, but not on ${formatList(missingNodes)}, where it should run${failure === null ? '' : `: ${formatFailedAction(failure)}`}.`,
+    `${id} is started on ${formatList(nodes)}, but not on ${formatList(missing)}, where it should run${failure === null ? '' : `: ${formatFailedAction(failure)}`}.`,
 });
 
 /**

@@ -99,7 +99,6 @@ export interface PacemakerNode {
   readonly maintenance: boolean;
   readonly pending: boolean;
   readonly unclean: boolean;
-  readonly isDc: boolean;
 }
 
 /** One resource instance in crm_mon's output. A clone has several instances. */

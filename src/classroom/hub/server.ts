@@ -32,7 +32,6 @@ export interface HubOptions extends ClassroomOptions {
 }
 
 export interface Hub extends Pick<Listener, 'setCertificate'> {
-  readonly classroom: Classroom;
   /** Stops the hub. The seats keep running. */
   close(): Promise<void>;
 }
@@ -83,7 +82,6 @@ export async function startHub(options: HubOptions): Promise<Hub> {
   classroom.start();
   log.info({ url: state.url, seats: state.seats.length }, 'hub started');
   return {
-    classroom,
     setCertificate: (pem) => listeners[0]?.setCertificate(pem),
     async close() {
       await closeListeners();

@@ -65,7 +65,6 @@ function parseNode(node: XmlElement): PacemakerNode {
     maintenance: readBoolean(node, 'maintenance'),
     pending: readBoolean(node, 'pending'),
     unclean: readBoolean(node, 'unclean'),
-    isDc: readBoolean(node, 'is_dc'),
   };
 }
 

@@ -21,3 +21,9 @@ trials:
           ulimit -n 2000
           for _ in {1..1000}; do exec {socket}<> /dev/tcp/{{vip}}/80; done
           sleep 40
+limits:
+  - trials: [block-port-80]
+    findings: [outage]
+    reason: >-
+      The track script connects to localhost, so it does not notice a firewall. The lesson "haproxy"
+      explains this.

@@ -36,7 +36,8 @@ repair:
   - { on: nodes, run: grep StandAlone /proc/drbd || drbdadm disconnect r0 }
   - { on: node2, run: drbdadm connect --discard-my-data r0 }
   - { on: node1, run: drbdadm connect r0 }
-  - { on: nodes, run: drbdadm wait-sync r0; systemctl start heartbeat }
+  - { on: nodes, run: until grep UpToDate/UpToDate /proc/drbd; do sleep 1; done }
+  - { on: nodes, run: systemctl start heartbeat }
 limits:
   - trials: [isolate-active, isolate-standby, pause-active, partition-active]
     findings: [two-active, lost-writes, no-recovery, failback]
@@ -52,7 +53,7 @@ limits:
     reason: >-
       If replication packets are silently dropped, dopd can fail to outdate the secondary. The
       lesson "dopd" explains this.
-  - trials: [power-failure, power-failure-stale-standby]
+  - trials: [power-failure, power-off-in-turn, power-failure-stale-standby]
     findings: [no-recovery]
     reason: >-
       DRBD refuses to promote a node that boots alone, and Heartbeat does not try again when the

@@ -11,6 +11,11 @@ switchover: systemctl stop keepalived; sleep 5; systemctl start keepalived
 holdSeconds: 15
 expect: { maxOutageSeconds: 30 }
 limits:
+  - trials: [block-port-80]
+    findings: [outage]
+    reason: >-
+      VRRP does not test the virtual service, so it does not notice a firewall. The lesson "lvs"
+      explains this.
   - trials: [freeze-service]
     findings: [two-active]
     reason: >-

@@ -12,7 +12,19 @@ defaults:
   run:
     shell: bash
 jobs:
+  verified:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - run: npm run verify -- --status
+
   draft:
+    needs: verified
     runs-on: ubuntu-24.04
     steps:
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes ''

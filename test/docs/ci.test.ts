@@ -64,9 +64,12 @@ it("GitHub's parser accepts the action and the example, and rejects broken copie
   expect(findErrors(parseWorkflow, workflow.replace('matrix:', 'matrixes:'))).not.toEqual([]);
 });
 
-it("halab's own workflow is valid and runs the self-test", async () => {
+it.each(['ci', 'release', 'verify'])("halab's own workflow %s is valid", (name) => {
+  expect(findErrors(parseWorkflow, readText(`.github/workflows/${name}.yml`))).toEqual([]);
+});
+
+it("halab's own workflow runs the self-test", async () => {
   const file = '.github/workflows/ci.yml';
-  expect(findErrors(parseWorkflow, readText(file))).toEqual([]);
   const { run } = readYaml(file).jobs.lab.steps.find((step: object) => 'run' in step);
   expect(await parseCommand(runScript(run).slice(2))).toMatchObject([{ selfTest: true }]);
 });

@@ -99,7 +99,8 @@ describe('layers', () => {
     expect(
       findMatches(/^(?! *(?:\/?\*|\/\/)).*\b(?:node|lb|web)\d.*/gm, ['app/diagnosis/self-test.ts']),
     ).toEqual([]);
-    expect(findMatches(/'storage'/g, ['lab/state/machine.ts'])).toEqual([]);
+    // "storage" is also a role.
+    expect(findMatches(/(?<!role === )'storage'/g, ['lab/state/machine.ts'])).toEqual([]);
   });
 
   it('keeps terminal input and output in the CLI layer', () => {

@@ -252,7 +252,7 @@ export const promptMachine = (machines: readonly Machine[]): Promise<string> =>
     message: 'On which machine?',
     choices: machines.map(({ name, role, ip }, index) => ({
       key: String(index + 1),
-      name: `${name} (${role === 'node' ? 'cluster node' : 'storage and client'}, ${ip})`,
+      name: `${name} (${role === 'node' ? 'cluster node' : 'outside the cluster'}, ${ip})`,
       value: name,
     })),
     default: machines[0]?.name,

@@ -44,7 +44,7 @@ limits:
     reason: >-
       The monitor waits for its whole timeout, which is 300 seconds for emulated VMs. The lesson
       "postgresql" explains this, and the trial freeze-with-on-fail-fence tests its advice.
-  - trials: [unplug-active-eth1]
+  - trials: [unplug-active-eth1, partition-active]
     findings: [no-recovery]
     reason: >-
       The database fails over, but the old primary needs pg_rewind before it can replicate again.

@@ -17,6 +17,7 @@ import { buildInjectScript, buildRevertScript } from '../../../src/trial/faults/
 import type { FaultContext } from '../../../src/trial/faults/kind.ts';
 import { faultNames, getFaultKind } from '../../../src/trial/faults/kinds/index.ts';
 import { isManagedUnit } from '../../../src/trial/faults/kinds/stop-service.ts';
+import { loadShellScript } from '../../../src/util/shell-script.ts';
 import { recordedState } from '../../fixtures/load.ts';
 
 /** Returns a fault that logs its calls to the engine and the machine. */
@@ -254,6 +255,19 @@ it.runIf(process.platform === 'linux').each([
   });
   const fault = { ...createFault([], { path }, null), shell: { runAsRoot } };
   expect(await getFaultKind('fill-disk').findMissingEffect?.(fault)).toBe(text);
+});
+
+// On GFS2, fallocate refuses every size that fill-disk tries.
+it.runIf(process.platform === 'linux').each([
+  ['No space left on device', 0],
+  ['Read-only file system', 1],
+])('lets fill-disk without fallocate depend on the error "%s" of dd', (error, status) => {
+  const path = mkdtempSync(join(tmpdir(), 'halab-fault-'));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  const input = `set -e; path=${path}
+    fallocate() { : > "$3"; false; }; dd() { echo "dd: ${error}" >&2; false; }; systemd-run() { :; }
+    ${loadShellScript('trial/faults/scripts/fill-disk.sh')}`;
+  expect(spawnSync('bash', { input }).status).toBe(status);
 });
 
 describe('fail-disk', () => {

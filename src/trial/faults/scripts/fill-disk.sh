@@ -7,12 +7,13 @@
 
 cd -- "$path" || exit
 free=$(( $(stat -f -c '%f * %S' .) ))
-# fallocate may refuse the full amount, so leave some MiB and let dd fill the rest.
+# fallocate may refuse the full amount, or on GFS2 all of these, so dd fills the rest.
 for spare in 0 4 16 64; do
   fallocate -l $(( free - spare * 1048576 )) halab-fault-fill && break
 done
-dd if=/dev/zero of=halab-fault-rest bs=64k 2>/dev/null || true
-[ -s halab-fault-fill ] && sync halab-fault-fill || exit
+report=$(LC_ALL=C dd if=/dev/zero of=halab-fault-rest bs=64k 2>&1) || true
+[[ $report == *'No space left'* ]] || { echo "$report" >&2; exit 1; }
+sync halab-fault-fill || exit
 # A service frees space when it exits or rotates a log. The loop holds no file open between its
 # writes, so the file system can still be unmounted, which ends it.
 # shellcheck disable=SC2016

@@ -49,3 +49,9 @@ trials:
       - { run: crm_resource -r fence --meta -p target-role -v Stopped, on: standby, seconds: 10 }
       - { fault: hang, on: active }
       - { run: crm_resource -r fence --meta -d target-role, on: active, seconds: 0 }
+limits:
+  - trials: [freeze-standby-service]
+    findings: [fencing]
+    reason: >-
+      Pacemaker fences the node after its monitor has timed out, and DLM can request a second
+      fencing. The lesson "gfs2" explains this.

@@ -49,3 +49,13 @@ limits:
     reason: >-
       The database fails over, but the old primary needs pg_rewind before it can replicate again.
       The lesson "postgresql" explains this.
+  - trials: [block-port-5432]
+    findings: [outage]
+    reason: >-
+      The monitor connects locally, so it does not notice the blocked port. The lesson "postgresql"
+      explains this.
+  - trials: [fill-disk-active]
+    findings: [outage]
+    reason: >-
+      The primary crashes and recovers in a loop, and its monitor reports no failure in time. The
+      lesson "postgresql" explains this.

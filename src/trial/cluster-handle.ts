@@ -20,7 +20,9 @@ import { logEvent } from '../lab/state/event-log.ts';
 import { type Lab, readLab } from '../lab/state/lab.ts';
 import type { Shell } from '../lab/state/machine.ts';
 import { HalabError } from '../util/errors.ts';
+import type { Emit } from '../util/events.ts';
 import { raceWithAbort } from '../util/interruption.ts';
+import type { ReportProgress } from '../util/step.ts';
 import { markDownMachines } from './down-machines.ts';
 import { recordRefusals } from './record-refusals.ts';
 
@@ -163,3 +165,11 @@ export const abortOn = <Handle extends Cluster>(
   observe: (options) => raceWithAbort(() => cluster.observe(options), signal, createError),
   waitForIdle: (seconds) => raceWithAbort(() => cluster.waitForIdle(seconds), signal, createError),
 });
+
+/** How the caller follows and interrupts a trial on a cluster. */
+export interface TrialOptions {
+  readonly emit: Emit;
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the progress of the steps that belong to no stage. */
+  readonly reportProgress?: ReportProgress;
+}

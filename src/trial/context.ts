@@ -1,20 +1,11 @@
 import { getNodeNames } from '../checks/machines.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { ActiveFault } from '../lab/state/lab.ts';
-import type { Emit } from '../util/events.ts';
-import type { ReportProgress } from '../util/step.ts';
-import type { Cluster } from './cluster-handle.ts';
+import type { Cluster, TrialOptions } from './cluster-handle.ts';
 import type { TrialEvent } from './evidence.ts';
 import { hasFault, listFaults } from './faults/plain.ts';
 import type { Measurement } from './measurement.ts';
 import type { Target, Trial } from './steps.ts';
-
-export interface TrialOptions {
-  readonly emit: Emit;
-  readonly signal?: AbortSignal | undefined;
-  /** Receives the progress of the steps that belong to no stage. */
-  readonly reportProgress?: ReportProgress;
-}
 
 /** A trial that is running. */
 export interface TrialContext extends TrialOptions {

@@ -1,7 +1,6 @@
 import { getNodeNames } from '../checks/machines.ts';
 import { type NodeLog, readNodeLog } from '../cluster/outage/logs.ts';
 import { warnOnFailure } from '../util/errors.ts';
-import type { Emit } from '../util/events.ts';
 import { raceWithAbort, throwIfAborted } from '../util/interruption.ts';
 import { waitFor } from '../util/wait.ts';
 import { type ActivityWatcher, watchActivity } from './activity.ts';
@@ -9,7 +8,7 @@ import { startClient } from './client/client.ts';
 import { compareRecords, type RecordComparison } from './client/records.ts';
 import { listReadServers, storesRecords } from './client/spec.ts';
 import { type ClientView, STABLE_SECONDS, summarizeLog } from './client/view.ts';
-import type { Cluster } from './cluster-handle.ts';
+import type { Cluster, TrialOptions } from './cluster-handle.ts';
 import type { ClientEvidence } from './evidence.ts';
 import { createExplainer, type Explainer } from './explainer.ts';
 import type { StopClientStep, TrialClient } from './steps.ts';
@@ -39,7 +38,7 @@ export interface Measurement {
 export async function startMeasurement(
   { lab, shell }: Cluster,
   { machine, spec, runtimeSeconds, active, readsRecords }: TrialClient,
-  { emit, signal }: { readonly emit: Emit; readonly signal?: AbortSignal | undefined },
+  { emit, signal, reportProgress }: TrialOptions,
 ): Promise<Measurement> {
   const nodes = getNodeNames(lab.machines);
   const place = { labName: lab.state.name, shell, machine };
@@ -69,8 +68,9 @@ export async function startMeasurement(
       for (const name of listReadServers(spec))
         copies.set(name, await raceWithAbort(() => client.readRecords(name), signal));
       result = compareRecords(view.samples, copies);
-      // A server may only lag.
-      return result.lost.length + result.inconsistencies.length === 0 || null;
+      if (result.lost.length + result.inconsistencies.length === 0) return true;
+      reportProgress?.('Records are missing or differ. Waiting for the servers to catch up.');
+      return null;
     };
     const keepReason = (reason: string): void => {
       if (typeof result === 'string') result = reason;

@@ -12,8 +12,7 @@ import {
   listNewFencings,
   listPlacements,
 } from './changes.ts';
-import type { Cluster } from './cluster-handle.ts';
-import type { TrialOptions } from './context.ts';
+import type { Cluster, TrialOptions } from './cluster-handle.ts';
 import type { InjectedFault } from './faults/inject.ts';
 import type { ExpectedOutcome } from './faults/kind.ts';
 import { getFaultKind } from './faults/kinds/index.ts';

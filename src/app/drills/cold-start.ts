@@ -3,7 +3,7 @@ import type { ColdStartTrial } from '../../course/model/lesson.ts';
 import { describePowerCut } from '../../lab/lifecycle/tear-down.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { TrialOptions } from '../../trial/cluster-handle.ts';
 import { judgeTrial } from '../../trial/judge.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { Stage, TrialStep } from '../../trial/steps.ts';

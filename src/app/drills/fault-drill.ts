@@ -4,8 +4,7 @@ import type { Fault, FaultDrill, OutageSpec } from '../../course/model/lesson.ts
 import type { Lab } from '../../lab/state/lab.ts';
 import { MAX_DRILL_SECONDS } from '../../trial/actions.ts';
 import type { ClientView } from '../../trial/client/view.ts';
-import type { Cluster } from '../../trial/cluster-handle.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { Cluster, TrialOptions } from '../../trial/cluster-handle.ts';
 import type { Evidence } from '../../trial/evidence.ts';
 import { judgeTrial } from '../../trial/judge.ts';
 import { runTrial } from '../../trial/run.ts';

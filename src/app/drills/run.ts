@@ -2,7 +2,7 @@ import { isSettled } from '../../cluster/idle.ts';
 import type { Drill } from '../../course/model/lesson.ts';
 import { logEvent } from '../../lab/state/event-log.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { TrialOptions } from '../../trial/cluster-handle.ts';
 import { judgeTrial } from '../../trial/judge.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { Expectation } from '../../trial/steps.ts';

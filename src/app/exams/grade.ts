@@ -10,7 +10,7 @@ import {
 import { type Criterion, type Exam, listCriteria } from '../../course/model/exam.ts';
 import type { Incident } from '../../course/model/incident.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { TrialOptions } from '../../trial/cluster-handle.ts';
 import { type Judgement, judgeTrial } from '../../trial/judge.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { TrialStep } from '../../trial/steps.ts';

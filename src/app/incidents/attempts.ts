@@ -11,7 +11,7 @@ import { releaseImages } from '../../lab/image/store.ts';
 import { hasPendingCheckpoint, type Lab, readLabOrStub } from '../../lab/state/lab.ts';
 import { defaultCourse } from '../../lab/state/layout.ts';
 import { deleteStashes } from '../../lab/state/stashes.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { TrialOptions } from '../../trial/cluster-handle.ts';
 import { usageError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { withLock } from '../../util/lock.ts';

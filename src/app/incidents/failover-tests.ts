@@ -1,8 +1,7 @@
 import { isExpensiveCheck } from '../../checks/index.ts';
 import { getNodeNames } from '../../checks/machines.ts';
 import type { Incident, IncidentCluster } from '../../course/model/incident.ts';
-import type { Cluster } from '../../trial/cluster-handle.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { Cluster, TrialOptions } from '../../trial/cluster-handle.ts';
 import type { StepEvidence } from '../../trial/evidence.ts';
 import { judgeTrial } from '../../trial/judge.ts';
 import { runTrial } from '../../trial/run.ts';

@@ -1,7 +1,7 @@
 import type { Incident } from '../../course/model/incident.ts';
 import { adaptEstimate } from '../../lab/state/accelerator.ts';
 import type { Lab } from '../../lab/state/lab.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { TrialOptions } from '../../trial/cluster-handle.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { Plan } from '../../util/plan.ts';
 import { runStep } from '../../util/step.ts';

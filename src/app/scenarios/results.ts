@@ -232,10 +232,11 @@ function describeLongOutage(
     only && others.length === 0 && measured.connections.length > 1
       ? ` on ${only.name} connections`
       : '';
+  const activeNodes = [...new Set(measured.activity.map(({ node }) => node))];
   return [
     `Requests${scope} failed or waited for ${getSeconds(outage)} s, but the limit is ${limitSeconds} s.`,
-    outlastsFault(outage, measured) &&
-      'They had not recovered when halab continued with the next step.',
+    outlastsFault(outage, measured) && 'They still failed when halab ended the step.',
+    activeNodes.length === 1 && `Only ${activeNodes[0]} was ever active.`,
     outage.error && `The last error was: ${outage.error}`,
   ]
     .filter(Boolean)

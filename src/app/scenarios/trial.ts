@@ -10,8 +10,7 @@ import type { Lab } from '../../lab/state/lab.ts';
 import type { Shell } from '../../lab/state/machine.ts';
 import type { Sample } from '../../trial/client/samples.ts';
 import { STABLE_SECONDS } from '../../trial/client/view.ts';
-import type { Cluster } from '../../trial/cluster-handle.ts';
-import type { TrialOptions } from '../../trial/context.ts';
+import type { Cluster, TrialOptions } from '../../trial/cluster-handle.ts';
 import type { ClientEvidence, Evidence } from '../../trial/evidence.ts';
 import type { Baseline } from '../../trial/health.ts';
 import { judgeTrial } from '../../trial/judge.ts';
@@ -175,17 +174,19 @@ function toAction(step: ScenarioStep, number: number, limitSeconds: number): Tri
   return { type: 'fault', kind: fault, on, parameters, skipsFlush: true };
 }
 
-/** Returns a line for each request: its time in the trial, its result, its record and its error. */
-function formatHistory({ steps, client }: Evidence): string {
+/** Returns a heading, and then a line for each request and each event, in the order of time. */
+function formatHistory({ steps, client, events }: Evidence): string {
   const { view, records } = client as ClientEvidence;
   const lost = new Set(typeof records === 'object' ? records?.lost : []);
-  const lines = view.samples.map((sample) => {
+  const requests = view.samples.map((sample) => {
     const { at, isOk, record, connection, server, error } = sample;
     const result = lost.has(sample) ? 'LOST' : isOk ? 'ok' : 'failed';
-    const seconds = (at - (steps[0]?.endedAt ?? 0)).toFixed(1);
-    return `${[seconds, result, record, connection, server, error].filter(Boolean).join(' ')}\n`;
+    return { at, text: [result, record, connection, server, error].filter(Boolean).join(' ') };
   });
-  return lines.join('');
+  const lines = [...requests, ...events.map(({ at, text }) => ({ at, text: `--- ${text}` }))]
+    .toSorted((a, b) => a.at - b.at)
+    .map(({ at, text }) => `${(at - (steps[0]?.endedAt ?? 0)).toFixed(1)} ${text}\n`);
+  return `# end of the request (s), result, record, connection, server, error\n${lines.join('')}`;
 }
 
 /** Lists the periods from each step that may stop the service until the next recovery. */

@@ -129,10 +129,10 @@ const clientSchema = z
     const { ping, http, body = '', postgresql, connect, write, read, servers } = client;
     if (read && (ping || (http && !`${http}${body}`.includes('$record'))))
       refuse('read', '"read" needs a client that writes $record');
-    if (servers && !usesServer([http, postgresql, connect, write, read].join(' ')))
-      refuse('servers', 'neither the requests nor "read" use $server');
-    if (!servers && usesServer(`${http} ${postgresql}`))
-      refuse(http ? 'http' : 'postgresql', '$server needs the key "servers"');
+    const texts = { http, postgresql, connect, write, read };
+    const [key] = Object.entries(texts).find(([, text = '']) => usesServer(text)) ?? [];
+    if (servers && !key) refuse('servers', 'neither the requests nor "read" use $server');
+    if (!servers && key) refuse(key, '$server needs the key "servers"');
     // The client logs each ping one interval later, and would seem to have stalled.
     if (ping && (client.intervalSeconds ?? 0) > 1) refuse('intervalSeconds', 'expected at most 1');
   });

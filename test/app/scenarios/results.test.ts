@@ -289,3 +289,12 @@ describe('summarizeLog', () => {
     ).toMatchObject([{ from: 0, until: 29.5 }]);
   });
 });
+
+it('says if no other node has taken over during a long outage', () => {
+  const describeOutage = (change: Partial<Measurements>) =>
+    listProblems(judge({ ...down([0, 51]), ...change }))[0];
+  expect(describeOutage(active([0, 100]))).toContain(
+    'They still failed when halab ended the step. Only a was ever active.',
+  );
+  expect(describeOutage({})).not.toContain('ever active');
+});

@@ -412,7 +412,10 @@ it('keeps a failure, its requests, its journals and its VMs if a repeat passes',
   expect(readdirSync(join(getOutputDir(), 'journals'))).toEqual(['power-off-active']);
   expect(readOutput('journals/power-off-active/node1.log')).toBe('Entering FAULT STATE\n');
   expect(readOutput('journals/power-off-active/requests.txt')).toMatch(
-    /^(-?[\d.]+ LOST \d{13} new\n){2}(\S+ ok \d{13} new\n)*\S+ failed \d{13} new refused\n/,
+    /^# end of the request .*\n(\S+ LOST \d{13} new\n){2}(.+\n)*\S+ failed \d{13} new refused\n/,
+  );
+  expect(readOutput('journals/power-off-active/requests.txt')).toMatch(
+    /^\S+ --- power-off on node1$/m,
   );
 });
 

@@ -72,6 +72,7 @@ it.each([
   [/$/, 'skip: [nope]', '18:8: unknown name "nope"'],
   ['{ http:', '{ servers: nodes, http:', '14:20: client.servers: neither the requests'],
   ['http://{{vip}}', 'http://$server', '14:17: client.http: $server needs the key "servers"'],
+  [/http: ".*"/, 'write: ssh $server true', '14:18: client.write: $server needs the key "servers"'],
   ['{ http:', '{ timeoutSeconds: 1, http:', '14:27: client.timeoutSeconds: '],
   ['address: "{{vip}}"', 'count: 3', '15:18: expected 2, or fewer'],
   ['{ unit: apache2 }', '{ unit: a }, { unit: b }, { unit: B }', '16:11: expected different ports'],

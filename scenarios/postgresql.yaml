@@ -59,3 +59,8 @@ limits:
     reason: >-
       The primary crashes and recovers in a loop, and its monitor reports no failure in time. The
       lesson "postgresql" explains this.
+  - trials: [fill-disk-standby]
+    findings: [no-recovery]
+    reason: >-
+      The standby crashes and is fenced, and its repair fails while the disk is full. The lesson
+      "postgresql" explains this.

@@ -301,6 +301,7 @@ it.each([
   const client = { ...scenario.client, read: 'list $server', servers: ['node1', 'node2'] };
   const report = await runSteps([{ fault: 'power-off', on: 'active' }], { client });
   expect(summarize(report)).toEqual([expected]);
+  expect(JSON.stringify(imageLab.events)).toContain('Waiting for the servers to catch up.');
 });
 
 it.each([

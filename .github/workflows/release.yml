@@ -22,6 +22,7 @@ jobs:
         with:
           node-version: 22
       - run: npm run verify -- --status
+      - run: node --import tsx scripts/write-result-pages.ts && git diff --exit-code
 
   draft:
     needs: verified

@@ -102,7 +102,7 @@ function describeIncident(lab: Lab, course: Course, incident: Incident): unknown
   return [start, rest, ticket.symptom, { ...cluster, description: '' }, debrief.evidence];
 }
 
-function loadBuiltInCourse(name: string): { lab: Lab; course: Course } {
+export function loadBuiltInCourse(name: string): { lab: Lab; course: Course } {
   const lab = createCourseStubLab(PLAN_LAB_NAME, name);
   return { lab, course: loadCourse(getCourseDir(name), lab) };
 }

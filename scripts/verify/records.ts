@@ -19,6 +19,8 @@ export interface Job {
   readonly hash: string;
 }
 
+export type DrillOutage = Pick<SmokeResult, 'drill' | 'outageSeconds' | 'breakdown'>;
+
 /** The result of one job. */
 export interface Outcome {
   /** The first line of the reason, or null if the job has passed. */
@@ -26,7 +28,7 @@ export interface Outcome {
   /** For a trial of a scenario, its longest outage or its findings. */
   readonly summary?: string;
   /** For a lesson, the outages of its drills. */
-  readonly drills?: readonly Pick<SmokeResult, 'drill' | 'outageSeconds' | 'breakdown'>[];
+  readonly drills?: readonly DrillOutage[];
 }
 
 /** One attempt at a job. */
@@ -58,10 +60,12 @@ export const appendAttempts = (file: string, attempts: readonly Attempt[]): void
 
 export type JobStatus = 'passed' | 'failed' | 'changed' | 'missing';
 
-/** The latest attempt with the job's current content decides. */
-export function getStatus({ id, hash }: Job, attempts: readonly Attempt[]): JobStatus {
-  const own = attempts.filter((attempt) => attempt.id === id);
-  const latest = own.findLast((attempt) => attempt.hash === hash);
-  if (latest === undefined) return own.length === 0 ? 'missing' : 'changed';
-  return latest.failure === null ? 'passed' : 'failed';
+/** Returns the latest attempt with the job's current content, which decides its status. */
+export const findLatestAttempt = ({ id, hash }: Job, attempts: readonly Attempt[]) =>
+  attempts.findLast((attempt) => attempt.id === id && attempt.hash === hash);
+
+export function getStatus(job: Job, attempts: readonly Attempt[]): JobStatus {
+  const latest = findLatestAttempt(job, attempts);
+  if (latest !== undefined) return latest.failure === null ? 'passed' : 'failed';
+  return attempts.some(({ id }) => id === job.id) ? 'changed' : 'missing';
 }

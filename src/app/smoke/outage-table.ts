@@ -1,13 +1,13 @@
 import { OUTAGE_PHASES } from '../../util/events.ts';
 import type { SmokeResult } from './results.ts';
 
-export const outageColumns = ['lesson', 'drill', 'outage', ...OUTAGE_PHASES];
+const outageColumns = ['lesson', 'drill', 'outage', ...OUTAGE_PHASES];
 
 /**
  * Builds one table row for each outage that a failure drill measured. The columns are the lesson,
  * the drill, the total outage in seconds, and the seconds spent in each phase of the failover.
  */
-export function buildOutageRows(results: readonly SmokeResult[]): string[][] {
+function buildOutageRows(results: readonly SmokeResult[]): string[][] {
   return results.flatMap(({ lesson, drill, outageSeconds, breakdown }) => {
     if (drill === undefined || outageSeconds === undefined) return [];
     const seconds = [outageSeconds, ...OUTAGE_PHASES.map((phase) => breakdown?.[phase] ?? null)];

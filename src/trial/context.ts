@@ -1,6 +1,7 @@
 import { getNodeNames } from '../checks/machines.ts';
 import type { ClusterState } from '../cluster/state.ts';
 import type { ActiveFault } from '../lab/state/lab.ts';
+import type { ReportProgress } from '../util/step.ts';
 import type { Cluster, TrialOptions } from './cluster-handle.ts';
 import type { TrialEvent } from './evidence.ts';
 import { hasFault, listFaults } from './faults/plain.ts';

@@ -21,8 +21,7 @@ import {
   revertFaults,
   runCommand,
 } from './actions.ts';
-import type { TrialOptions } from './cluster-handle.ts';
-import { abortOn, type Cluster } from './cluster-handle.ts';
+import { abortOn, type Cluster, type TrialOptions } from './cluster-handle.ts';
 import { listTrialFaults, type TrialContext } from './context.ts';
 import type { Evidence, StepEvidence, StepOutcome } from './evidence.ts';
 import { waitForExpectation } from './expectation.ts';

@@ -55,3 +55,8 @@ limits:
     reason: >-
       Pacemaker fences the node after its monitor has timed out, and DLM can request a second
       fencing. The lesson "gfs2" explains this.
+  - trials: [fill-disk-active]
+    findings: [fencing]
+    reason: >-
+      The monitor writes to the file system, so it can fail on any node. The lesson "gfs2" explains
+      this.

@@ -11,12 +11,14 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 def handle_request(record):
     # "r+" fails if the file is missing, so nothing is written below an empty mount point.
-    with open(sys.argv[1], "r+b", buffering=0) as file:
+    with open(sys.argv[1], "r+b") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         if not record:
             return file.read()
         file.seek(0, os.SEEK_END)
         file.write(f"{record}\n".encode())
+        # Unlike an unbuffered write, this fails if the disk has room for only part of the record.
+        file.flush()
         os.fsync(file.fileno())
         return b""
 

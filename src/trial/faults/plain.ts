@@ -35,10 +35,9 @@ export function forgetFaults(cluster: Cluster, faults: readonly ActiveFault[]): 
     faults.some(
       (fault) => fault.kind === kind && fault.machine === machine && fault.since === since,
     );
-  if (faults.length > 0)
-    updateLab(cluster.lab, {
-      activeFaults: listFaults(cluster).filter((fault) => !isForgotten(fault)),
-    });
+  if (faults.length === 0) return;
+  const activeFaults = listFaults(cluster).filter((fault) => !isForgotten(fault));
+  updateLab(cluster.lab, { activeFaults });
 }
 
 const createContext = (cluster: Cluster, fault: ActiveFault) =>
@@ -131,8 +130,9 @@ export async function endFaults(
   const faults = listFaults(cluster).filter((fault) => fault.machine === machine);
   // Remove the faults first, so that a machine that is fenced from now on boots with all its links.
   forgetFaults(cluster, faults);
+  // A machine whose root disk has failed turns itself off at its next boot.
   for (const fault of faults.toReversed())
-    if (fault.kind === 'power-off' || !(await staysOff(cluster, machine)))
+    if (['power-off', 'fail-disk'].includes(fault.kind) || !(await staysOff(cluster, machine)))
       await getFaultKind(fault.kind).revert({ ...createContext(cluster, fault), waitForRecovery });
   return hasAnswered;
 }

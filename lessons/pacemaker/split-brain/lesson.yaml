@@ -12,6 +12,8 @@ start:
       run: "{{run remove-slow-services.sh}}"
     - on: node1
       run: |
+        # The cleanup may start apache, and only a running resource can be restarted.
+        crm_resource --wait --timeout 240
         # A reload is not enough: apache starts the ScriptSock daemon only at startup.
         apache=$(cibadmin --query | xmllint --xpath "string(//primitive[@type='apache']/@id)" -)
         curl -fs --max-time 5 "http://{{vname}}/keep?" > /dev/null || crm_resource --resource "$apache" --restart

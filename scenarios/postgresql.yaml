@@ -64,3 +64,8 @@ limits:
     reason: >-
       The standby crashes and is fenced, and its repair fails while the disk is full. The lesson
       "postgresql" explains this.
+  - trials: [power-off-in-turn]
+    findings: [no-recovery]
+    reason: >-
+      The first primary returns before its successor, so the script misses that it needs pg_rewind.
+      The lesson "postgresql" explains this.

@@ -130,7 +130,7 @@ export async function endFaults(
   const faults = listFaults(cluster).filter((fault) => fault.machine === machine);
   // Remove the faults first, so that a machine that is fenced from now on boots with all its links.
   forgetFaults(cluster, faults);
-  // A machine whose root disk has failed turns itself off at its next boot.
+  // "fail-disk" also starts a machine that is off, because a failed root disk makes it power down.
   for (const fault of faults.toReversed())
     if (['power-off', 'fail-disk'].includes(fault.kind) || !(await staysOff(cluster, machine)))
       await getFaultKind(fault.kind).revert({ ...createContext(cluster, fault), waitForRecovery });

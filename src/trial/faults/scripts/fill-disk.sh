@@ -7,7 +7,7 @@
 
 cd -- "$path" || exit
 free=$(( $(stat -f -c '%f * %S' .) ))
-# fallocate may refuse the full amount, or on GFS2 all of these, so dd fills the rest.
+# fallocate may refuse the full amount, and can fail altogether on GFS2, so dd fills the rest.
 for spare in 0 4 16 64; do
   fallocate -l $(( free - spare * 1048576 )) halab-fault-fill && break
 done

@@ -94,7 +94,7 @@ export const importBox = (source: string, emit: Emit, options: ImportOptions = {
       emit({
         type: 'note',
         code: 'box-of-other-processor',
-        text: `The machines will run about five times slower, because the box is for the ${box.arch} architecture, which this host must emulate. To build a box for this host's architecture: ${formatBuildCommand({ ...box, arch: nativeArch })}`,
+        text: `The machines will run several times slower, because the box is for the ${box.arch} architecture, which this host must emulate. To build a box for this host's architecture: ${formatBuildCommand({ ...box, arch: nativeArch })}`,
       });
     return box;
   });

@@ -34,6 +34,6 @@ function reportChoice({ state: before }: Lab, { state }: Lab, emit: Emit): void 
   // The build of a lab image repeats the choice that was reported when the clone was requested.
   const isReported = !hasChanged && state.pendingClone !== undefined;
   if (state.accelerator !== 'tcg' || state.requestedAccelerator !== undefined || isReported) return;
-  const text = `halab found no working hardware acceleration, so the machines are emulated. Everything works, but 3 to 5 times slower. To see why, run: ${halabCommand(state.name, 'doctor')}`;
+  const text = `halab found no working hardware acceleration, so the machines are emulated. Everything works, but several times slower. To see why, run: ${halabCommand(state.name, 'doctor')}`;
   emit({ type: 'note', code: 'accelerator', text });
 }

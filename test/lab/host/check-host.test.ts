@@ -43,7 +43,7 @@ describe('a Debian 12 host with everything installed', () => {
     expect(listProblemIds(results)).toEqual(['acceleration']);
     expect(results.acceleration).toMatchObject({ status: 'warning', fix: null });
     expect(results.acceleration?.found).toContain(
-      'Software emulation works but is 3 to 5 times slower',
+      'Software emulation works but is several times slower',
     );
   });
 

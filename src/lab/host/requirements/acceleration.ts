@@ -26,7 +26,7 @@ export const checkAcceleration: RequirementCheck = async ({ run, options, facts,
   return {
     ...base,
     status: 'warning',
-    found: `${found}. Software emulation works but is 3 to 5 times slower.`,
+    found: `${found}. Software emulation works but is several times slower.`,
     fix: isNativeArch(facts, arch) ? createAccelerationFix(facts) : null,
   };
 };

@@ -36,3 +36,10 @@ healthy: |
   [[ $(mariadb -NBe "SHOW STATUS LIKE 'wsrep%'") == *comment?Synced*wsrep_cluster_size?3* ]]
 holdSeconds: 15
 expect: { maxOutageSeconds: 40, maxRecoverySeconds: 240 }
+limits:
+  - trials: [power-off-in-turn, power-failure-stale-standby, power-failure-stale-last-standby]
+    findings: [no-recovery]
+    reason: pc.recovery waits until only the members of the last primary component are present.
+# The stale node has saved a view with three members. The others recover while systemd restarts it.
+repair:
+  - { on: nodes, run: "grep -c ^member /var/lib/mysql/gvwstate.dat | grep 2 || pkill -9 mariadbd" }

@@ -40,6 +40,6 @@ limits:
   - trials: [power-off-in-turn, power-failure-stale-standby, power-failure-stale-last-standby]
     findings: [no-recovery]
     reason: pc.recovery waits until only the members of the last primary component are present.
-# The stale node has saved a view with three members. The others recover while systemd restarts it.
+# Only the stale node has saved a view with three members. Kill its server, which systemd restarts.
 repair:
   - { on: nodes, run: "grep -c ^member /var/lib/mysql/gvwstate.dat | grep 2 || pkill -9 mariadbd" }

@@ -35,7 +35,6 @@ import { hashFile } from '../../util/hash-file.ts';
 import { Interrupted, waitForAbort } from '../../util/interruption.ts';
 import { listenOn } from '../../util/listen.ts';
 import { formatUrlHost, listExternalAddresses } from '../../util/local-addresses.ts';
-import { withLock } from '../../util/lock.ts';
 import { getBoxesDir } from '../../util/paths.ts';
 import { formatShellCommand } from '../../util/quote.ts';
 import { withImportConsent } from '../confirm-import.ts';
@@ -69,13 +68,11 @@ export async function runBoxBuildCommand(
   const labName = getLabName(global);
   const signal = createInterruptSignal();
   const box = selectBox(options);
-  await withLock('box.build', 'building the base box', () =>
-    withProgress({ labName: null, json: options.json }, async (emit) => {
-      await buildBox(box, emit, { force: options.force, signal });
-      const { lacksSecurityUpdates } = await readManifest(box.file, signal);
-      if (lacksSecurityUpdates) reportMissingUpdates(box, emit);
-    }),
-  );
+  await withProgress({ labName: null, json: options.json }, async (emit) => {
+    await buildBox(box, emit, { force: options.force, signal });
+    const { lacksSecurityUpdates } = await readManifest(box.file, signal);
+    if (lacksSecurityUpdates) reportMissingUpdates(box, emit);
+  });
   if (options.json) printJson(box);
   else printBox(labName, box);
 }

@@ -6,6 +6,7 @@ import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
+import { LabBusyError, withLock } from '../../util/lock.ts';
 import {
   getBoxesDir,
   getHalabHome,
@@ -76,11 +77,28 @@ interface BuildOptions {
 
 /**
  * Downloads a missing box if HALAB_DOWNLOAD_URL offers it. Otherwise builds it, directly on the
- * host if possible and else in the builder VM. The caller must hold the lock "box.build".
+ * host if possible and else in the builder VM. If another process is building a box, this waits.
  * @throws HalabError if the build fails or is interrupted. Partial output is removed.
  */
 export async function buildBox(box: Box, emit: Emit, options: BuildOptions = {}): Promise<void> {
+  if (isBoxBuilt(box) && !options.force) return;
+  const build = (timeoutMs: number): Promise<void> =>
+    withLock('box.build', 'building the base box', () => buildUnderLock(box, emit, options), {
+      timeoutMs,
+      signal: options.signal,
+    });
+  try {
+    await build(0);
+  } catch (error) {
+    if (!(error instanceof LabBusyError)) throw error;
+    const title = 'Waiting for another halab process to build the base box';
+    await runStep(emit, { step: 'box-elsewhere', title }, () => build(Number.POSITIVE_INFINITY));
+  }
+}
+
+async function buildUnderLock(box: Box, emit: Emit, options: BuildOptions): Promise<void> {
   const { force = false, accelerator, signal } = options;
+  // The previous holder of the lock may have built this box.
   if (isBoxBuilt(box) && !force) return;
   if (!force && (await downloadBox(box, emit, signal))) return;
   makeDir(dirname(box.file), 0o755);

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { HalabError } from '../../util/errors.ts';
-import { LabBusyError, withLock } from '../../util/lock.ts';
 import { tryParseJson, tryReadText } from '../../util/read-file.ts';
 import { runStep } from '../../util/step.ts';
 import type { BoxManifest } from '../box/archive.ts';
@@ -16,7 +15,7 @@ import {
 } from '../box/box.ts';
 import { buildBox } from '../box/build.ts';
 import { formatRecreateCommands, type Lab, writeLab } from '../state/lab.ts';
-import { type BringUpOptions, type BringUpStep, runVagrantOrThrow } from './step.ts';
+import { type BringUpStep, runVagrantOrThrow } from './step.ts';
 
 /** Returns the box that must be built before a lab's VMs can be created, or null if none must. */
 export function findBoxToBuild(lab: Lab): Box | null {
@@ -31,11 +30,11 @@ export function findBoxToBuild(lab: Lab): Box | null {
  * @throws HalabError if the lab uses a box from another halab version and that box no longer
  * exists.
  */
-export const ensureBox: BringUpStep = async (lab, options) => {
+export const ensureBox: BringUpStep = async (lab, { emit, signal }) => {
   const currentBox = getCourseBox(lab.state);
-  const { box: labBoxName } = lab.state;
+  const { box: labBoxName, requestedAccelerator: accelerator } = lab.state;
   if (labBoxName === '' || labBoxName === currentBox.name) {
-    if (findBoxToBuild(lab) !== null) await buildBoxWithLock(currentBox, lab, options);
+    if (findBoxToBuild(lab) !== null) await buildBox(currentBox, emit, { accelerator, signal });
   } else if (
     !isBoxAdded({ name: labBoxName }) &&
     findBuiltBox(labBoxName, lab.state.arch) === null
@@ -47,32 +46,6 @@ export const ensureBox: BringUpStep = async (lab, options) => {
   }
   return labBoxName === '' ? writeLab({ ...lab.state, box: currentBox.name }) : lab;
 };
-
-/**
- * Builds a missing Vagrant box. A lock ensures that only one build runs at a time. If another
- * halab process holds the lock, this function waits for the lock.
- */
-async function buildBoxWithLock(box: Box, lab: Lab, options: BringUpOptions): Promise<void> {
-  const { emit, signal } = options;
-  const accelerator = lab.state.requestedAccelerator;
-  const build = (timeoutMs: number): Promise<void> =>
-    withLock(
-      'box.build',
-      'building the base box',
-      () => buildBox(box, emit, { accelerator, signal }),
-      {
-        timeoutMs,
-        signal,
-      },
-    );
-  try {
-    await build(0);
-  } catch (error) {
-    if (!(error instanceof LabBusyError)) throw error;
-    const title = 'Waiting for another halab process to build the base box';
-    await runStep(emit, { step: 'box-elsewhere', title }, () => build(Number.POSITIVE_INFINITY));
-  }
-}
 
 /** Verifies the lab's box and adds it to Vagrant, unless Vagrant already has it. */
 export const addBox: BringUpStep = async (lab, options) => {

@@ -47,7 +47,7 @@ units() {
   in_guest systemctl --quiet --global preset-all
   in_guest systemctl --quiet set-default multi-user.target
   # Other units pull these in, so `disable` has no effect on them. No lesson starts them.
-  in_guest systemctl --quiet mask systemd-networkd-wait-online.service systemd-network-generator.service \
+  in_guest systemctl --quiet mask systemd-network-generator.service \
     systemd-networkd-persistent-storage.service systemd-journald-audit.socket apt-daily.timer apt-daily-upgrade.timer systemd-firstboot.service
   # These units can still be started, but no longer start at boot.
   for unit in sysinit.target/dev-hugepages.mount sysinit.target/dev-mqueue.mount \

@@ -12,7 +12,8 @@ echo "$HALAB_NAME" > /etc/hostname
 echo "$HALAB_NAME" > /proc/sys/kernel/hostname
 
 # The cluster adds addresses behind networkd's back. networkd must neither remove them nor drop the
-# static address when the link goes down.
+# static address when the link goes down. network-online.target waits for the address, but not for a
+# carrier, because a VM may boot while a fault has cut its link.
 for index in "${!addresses[@]}"; do
   [ "${addresses[index]}" != none ] || continue
   # eth0 only carries SSH.
@@ -22,7 +23,7 @@ for index in "${!addresses[@]}"; do
 Name=$device
 
 [Link]
-RequiredForOnline=no
+RequiredForOnline=no-carrier
 
 [Network]
 Address=${addresses[index]}

@@ -108,6 +108,7 @@ echo "# enabled: $(systemctl list-unit-files --state=enabled --no-legend | awk '
 echo "# $(df -h / | awk 'NR == 2 { print "root: " $2 ", used " $3 }'); $(free -m | awk 'NR == 2 { print "memory: " $3 " of " $2 " MB used" }')"
 failed=$(systemctl --failed --no-legend --plain)
 [ -z "$failed" ] || bad "units failed: $failed"
+must "network-online.target does not wait for the addresses" systemctl is-enabled systemd-networkd-wait-online
 
 for u in corosync pacemaker pacemaker_remote pcsd pcsd-ruby drbd nfs-server rpcbind rpcbind.socket rpc-statd apache2 \
   cups.service cups.socket cups.path cups-browsed sbd corosync-qdevice corosync-qnetd heartbeat monit iscsid.service iscsid.socket \

@@ -18,7 +18,7 @@ vi.mock('../../../src/lab/box/build-location.ts', async (importOriginal) => ({
 }));
 
 const temporary = useTemporaryHome();
-// The locks run flock through spawnSync.
+// withLock runs flock through spawnSync. A leftover mock would let every caller take the lock.
 afterEach(() => vi.resetAllMocks());
 
 it.runIf(process.platform === 'linux').each([

@@ -47,6 +47,11 @@ interface LockOptions {
   readonly isTimer?: boolean;
   /** How long to wait for another holder, before `scaleTimeout` is applied. The default is 0. */
   readonly timeoutMs?: number;
+  /**
+   * Runs the wait for another holder, so that the caller can show it to the user. With this option,
+   * the wait has no time limit.
+   */
+  readonly reportWait?: (wait: () => Promise<void>) => Promise<void>;
   /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
   /** The lock commands to try, in order. */
@@ -76,7 +81,13 @@ export async function withLock<T>(
   name: string,
   purpose: string,
   work: () => Promise<T>,
-  { isTimer = false, timeoutMs = 0, signal, lockers = defaultLockers }: LockOptions = {},
+  {
+    isTimer = false,
+    timeoutMs = 0,
+    reportWait,
+    signal,
+    lockers = defaultLockers,
+  }: LockOptions = {},
 ): Promise<T> {
   const path = getLockFile(name);
   makeDir(dirname(path));
@@ -88,21 +99,24 @@ export async function withLock<T>(
         reason: `${path} is not a regular file.`,
         next: `halab needs this path for its lock file. Remove the file that is there now: ${formatShellCommand(['rm', path])}`,
       });
-    for (const started = performance.now(); !tryLock(fd, path, lockers); await sleep(500)) {
-      throwIfAborted(signal);
-      const holder = readLockHolder(path);
-      const limitMs = holder?.isTimer === true ? Math.max(timeoutMs, TIMER_WAIT_MS) : timeoutMs;
-      if (performance.now() - started >= scaleTimeout(limitMs)) throw createBusyError(name, holder);
-    }
-    const identity = getProcessIdentity(process.pid);
-    const holder: LockHolder = {
-      pid: process.pid,
-      started: identity?.started ?? null,
-      since: new Date().toISOString(),
-      purpose,
-      isTimer,
+    const tryAcquire = (): boolean => {
+      if (!tryLock(fd, path, lockers)) return false;
+      const started = getProcessIdentity(process.pid)?.started ?? null;
+      const since = new Date().toISOString();
+      writeLockHolder(fd, { pid: process.pid, started, since, purpose, isTimer });
+      return true;
     };
-    writeLockHolder(fd, holder);
+    const acquire = async (waitMs: number): Promise<void> => {
+      for (const started = performance.now(); !tryAcquire(); await sleep(500)) {
+        throwIfAborted(signal);
+        const holder = readLockHolder(path);
+        const limitMs = holder?.isTimer === true ? Math.max(waitMs, TIMER_WAIT_MS) : waitMs;
+        if (performance.now() - started >= scaleTimeout(limitMs))
+          throw createBusyError(name, holder);
+      }
+    };
+    if (reportWait === undefined) await acquire(timeoutMs);
+    else if (!tryAcquire()) await reportWait(() => acquire(Number.POSITIVE_INFINITY));
     try {
       return await work();
     } finally {

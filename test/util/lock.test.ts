@@ -161,6 +161,20 @@ describe('withLock', () => {
     expect(order).toEqual(['holder', 'another']);
   });
 
+  it('reports a wait only if there is one, and ends it before the work starts', async () => {
+    const order: string[] = [];
+    const reportWait = async (wait: () => Promise<void>): Promise<void> => {
+      order.push('waiting');
+      await wait();
+      order.push('waited');
+    };
+    await Promise.all([
+      withLock('one', 'a test', () => sleep(10).then(() => order.push('first')), { reportWait }),
+      withLock('one', 'another', async () => order.push('second'), { reportWait }),
+    ]);
+    expect(order).toEqual(['waiting', 'first', 'waited', 'second']);
+  });
+
   it('stops waiting when the signal aborts', async () => {
     const signal = AbortSignal.timeout(100);
     const waiting = { timeoutMs: Number.POSITIVE_INFINITY, signal };

@@ -10,7 +10,7 @@ import { HalabError } from '../../util/errors.ts';
 import { forEachMachine } from '../../util/for-each-machine.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { LabBusyError, withLock } from '../../util/lock.ts';
+import { withLock } from '../../util/lock.ts';
 import { makeDir } from '../../util/paths.ts';
 import { loadShellScript } from '../../util/shell-script.ts';
 import { runStep } from '../../util/step.ts';
@@ -53,27 +53,19 @@ export async function ensureImage(
 ): Promise<Image> {
   const { emit, signal } = context;
   const lockName = `image.${hashImageInputs(readLab(labName), target).slice(0, 12)}`;
-  const buildOnce = (timeoutMs: number): Promise<Image> =>
-    withLock(
-      lockName,
-      'building a lab image',
-      async () => {
-        const lab = readLab(labName);
-        const image = findImage(lab, target) ?? (await downloadImage(lab, target, context));
-        return image !== null && fitsAccelerator(lab, image)
-          ? image
-          : buildImage(labName, target, context);
-      },
-      { timeoutMs, signal },
-    );
-  try {
-    return await buildOnce(0);
-  } catch (error) {
-    if (!(error instanceof LabBusyError)) throw error;
+  const findOrBuild = async (): Promise<Image> => {
+    const lab = readLab(labName);
+    const image = findImage(lab, target) ?? (await downloadImage(lab, target, context));
+    return image !== null && fitsAccelerator(lab, image)
+      ? image
+      : buildImage(labName, target, context);
+  };
+  const reportWait = (wait: () => Promise<void>): Promise<void> => {
     const text = 'Another halab process is building the same lab image. Waiting for it to finish.';
     emit({ type: 'note', code: 'image-built-elsewhere', text });
-    return buildOnce(Number.POSITIVE_INFINITY);
-  }
+    return wait();
+  };
+  return withLock(lockName, 'building a lab image', findOrBuild, { reportWait, signal });
 }
 
 async function buildImage(

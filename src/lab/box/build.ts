@@ -6,7 +6,7 @@ import { ExitCode, HalabError } from '../../util/errors.ts';
 import type { Emit } from '../../util/events.ts';
 import { formatBytes } from '../../util/format-size.ts';
 import { throwIfAborted } from '../../util/interruption.ts';
-import { LabBusyError, withLock } from '../../util/lock.ts';
+import { withLock } from '../../util/lock.ts';
 import {
   getBoxesDir,
   getHalabHome,
@@ -82,18 +82,11 @@ interface BuildOptions {
  */
 export async function buildBox(box: Box, emit: Emit, options: BuildOptions = {}): Promise<void> {
   if (isBoxBuilt(box) && !options.force) return;
-  const build = (timeoutMs: number): Promise<void> =>
-    withLock('box.build', 'building the base box', () => buildUnderLock(box, emit, options), {
-      timeoutMs,
-      signal: options.signal,
-    });
-  try {
-    await build(0);
-  } catch (error) {
-    if (!(error instanceof LabBusyError)) throw error;
-    const title = 'Waiting for another halab process to build the base box';
-    await runStep(emit, { step: 'box-elsewhere', title }, () => build(Number.POSITIVE_INFINITY));
-  }
+  const title = 'Waiting for another halab process to build the base box';
+  await withLock('box.build', 'building the base box', () => buildUnderLock(box, emit, options), {
+    reportWait: (wait) => runStep(emit, { step: 'box-elsewhere', title }, wait),
+    signal: options.signal,
+  });
 }
 
 async function buildUnderLock(box: Box, emit: Emit, options: BuildOptions): Promise<void> {

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Checks that SBD_DELAY_START covers msgwait, and fits in the unit's start timeout.
+# Checks that SBD_DELAY_START covers msgwait, and that the unit's start timeout covers both the
+# delay and the wait for the disk. That wait is 120 s by default (sbd(8), option -s).
 . /etc/default/sbd
 [[ $(sbd -d /dev/mapper/sbd dump) =~ \(msgwait\)\ *:\ ([0-9]+) ]] || exit 1
 echo "SBD_DELAY_START is ${SBD_DELAY_START:-not set}, and msgwait is ${BASH_REMATCH[1]} s."
@@ -12,4 +13,8 @@ esac
 read -r _ limit < <(busctl get-property org.freedesktop.systemd1 /org/freedesktop/systemd1/unit/sbd_2eservice \
     org.freedesktop.systemd1.Service TimeoutStartUSec)
 # bash reads the value for "infinity" as -1.
-((limit < 0 || limit > seconds * 10**6)) || { echo "The delay does not fit in the unit's TimeoutStartSec."; exit 1; }
+needed=$((seconds + 120))
+((limit < 0 || limit >= needed * 10**6)) || {
+    echo "TimeoutStartSec is $((limit / 10**6)) s, but the wait for the disk and the delay can take $needed s."
+    exit 1
+}

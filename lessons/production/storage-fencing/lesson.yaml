@@ -140,7 +140,7 @@ tasks:
           run: "{{run describe-fencing-levels.sh}}"
           matches: '^(node\d is fenced by fence_virt, then fence_sbd\.\s*){3}$'
       - command:
-          description: After a reset, SBD delays the start of the cluster for at least msgwait
+          description: After a reset, SBD delays the start of the cluster for at least msgwait, without timing out
           on: nodes
           run: "{{run check-sbd-delay.sh}}"
       - fencing: *fencing
@@ -148,7 +148,7 @@ tasks:
       - failover: {}
     hints:
       - The sbd daemon only receives messages. Pacemaker needs a fence device that sends them, and an order in which to try its two devices.
-      - Create a fence_sbd device with devices=/dev/mapper/sbd. Put `fence` on level 1 and the new device on level 2, for all nodes. Set SBD_DELAY_START in /etc/default/sbd on each node.
+      - Create a fence_sbd device with devices=/dev/mapper/sbd. Put `fence` on level 1 and the new device on level 2, for all nodes. On each node, set SBD_DELAY_START in /etc/default/sbd, and set TimeoutStartSec with `sudo systemctl edit sbd`.
     undo:
       - description: the second level
         on: node1
@@ -166,6 +166,10 @@ tasks:
         on: node3
         run: sed -i 's/^SBD_DELAY_START=.*/SBD_DELAY_START=no/' /etc/default/sbd
         redo: sed -i 's/^SBD_DELAY_START=.*/SBD_DELAY_START=50/' /etc/default/sbd
+      - description: the longer start timeout on node2
+        on: node2
+        run: mv /etc/systemd/system/sbd.service.d /run/halab-sbd.service.d && systemctl daemon-reload
+        redo: mv /run/halab-sbd.service.d /etc/systemd/system/sbd.service.d && systemctl daemon-reload
       - description: fencing and the quorum policy
         on: node1
         run: "{{run disable-fencing-and-quorum.sh}}"

@@ -108,7 +108,6 @@ echo "# enabled: $(systemctl list-unit-files --state=enabled --no-legend | awk '
 echo "# $(df -h / | awk 'NR == 2 { print "root: " $2 ", used " $3 }'); $(free -m | awk 'NR == 2 { print "memory: " $3 " of " $2 " MB used" }')"
 failed=$(systemctl --failed --no-legend --plain)
 [ -z "$failed" ] || bad "units failed: $failed"
-must "network-online.target does not wait for the addresses" systemctl is-enabled systemd-networkd-wait-online
 
 for u in corosync pacemaker pacemaker_remote pcsd pcsd-ruby drbd nfs-server rpcbind rpcbind.socket rpc-statd apache2 \
   cups.service cups.socket cups.path cups-browsed sbd corosync-qdevice corosync-qnetd heartbeat monit iscsid.service iscsid.socket \
@@ -166,7 +165,7 @@ sudo tee /etc/systemd/network/20-cluster.network > /dev/null <<'NET'
 [Match]
 Name=eth1
 [Link]
-RequiredForOnline=no
+RequiredForOnline=no-carrier
 [Network]
 Address=198.51.100.11/24
 LinkLocalAddressing=no
@@ -175,7 +174,9 @@ ConfigureWithoutCarrier=yes
 IgnoreCarrierLoss=yes
 KeepConfiguration=yes
 NET
-sudo networkctl reload; sleep 3
+sudo systemctl stop network-online.target systemd-networkd-wait-online systemd-networkd.socket systemd-networkd
+sudo systemctl start network-online.target
+ip -o addr show dev eth1 | grep -q 198.51.100.11/ || bad 'network-online.target does not wait for the address of eth1'
 sudo ip address add 198.51.100.100/24 dev eth1; sudo ip route add 203.0.113.0/24 dev eth1
 for action in 'systemctl restart systemd-networkd' 'networkctl reload' 'ip link set eth1 down; sleep 1; ip link set eth1 up'; do
   sudo sh -c "$action"; sleep 4

@@ -99,6 +99,7 @@ export async function withLock<T>(
         reason: `${path} is not a regular file.`,
         next: `halab needs this path for its lock file. Remove the file that is there now: ${formatShellCommand(['rm', path])}`,
       });
+    // No await may separate the lock from its record, or a contender would find no holder.
     const tryAcquire = (): boolean => {
       if (!tryLock(fd, path, lockers)) return false;
       const started = getProcessIdentity(process.pid)?.started ?? null;

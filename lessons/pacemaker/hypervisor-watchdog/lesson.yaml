@@ -122,6 +122,8 @@ tasks:
         redo: |
           rm /etc/systemd/system.conf.d/card.conf
           systemctl daemon-reload
+          # systemd allows five starts in ten seconds, and these steps can be faster than that.
+          systemctl reset-failed feeder
           systemctl restart feeder
       - description: the daemon's requests (it feeds the watchdog without asking Apache)
         on: node1

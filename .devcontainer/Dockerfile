@@ -1,5 +1,5 @@
 # Needs no privileges. The VMs are emulated, unless you pass /dev/kvm into the container.
-FROM docker.io/library/node:24-trixie
+FROM docker.io/library/node:26-trixie
 
 RUN apt-get update \
     && qemu=$([ "$(dpkg --print-architecture)" = arm64 ] && echo arm || echo x86) \

@@ -6,10 +6,11 @@
 # The result is an OCI archive of localhost/halab:VERSION. It contains the given lab images from
 # "halab image list" (default: all) and the added courses. Run it as root, with the HALAB_HOME that
 # has those images. It needs buildah, mmdebstrap and a Debian mirror. If BASE_IMAGE names a Debian 13
-# image, that image replaces the one that mmdebstrap creates.
+# image, that image replaces the one that mmdebstrap creates. The image gets a copy of the Node.js
+# in PATH, which must be a build from nodejs.org or NodeSource.
 set -euo pipefail
 
-[ $# -ge 1 ] || { sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[ $# -ge 1 ] || { sed -n '2,10s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 output=$(realpath "$1")
 cd "$(dirname "$0")/.."
 
@@ -33,7 +34,8 @@ fi
 
 npm pack --silent --pack-destination "$context" > /dev/null
 tar -xzf "$context"/halab-*.tgz -C "$context"
-node --import tsx scripts/publish-images.ts "$context/shared" "${@:2}"
+cp "$(node -p process.execPath)" "$context/node"
+node scripts/publish-images.ts "$context/shared" "${@:2}"
 
 image=localhost/halab:$(node -p 'require("./package.json").version')
 # chroot isolation and these limits also work where root may neither create cgroups nor raise limits.

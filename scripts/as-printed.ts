@@ -1,6 +1,6 @@
 // Types the commands from the text of lessons on the VMs of a running lab, exactly as printed.
 //
-//   node --import tsx scripts/as-printed.ts [LESSON ...] --lab LAB [--flavour pcs|crmsh|both]
+//   node scripts/as-printed.ts [LESSON ...] --lab LAB [--flavour pcs|crmsh|both]
 //     [--shard 1/4]
 //
 // It goes through the lessons in order, and resets the lab only if a lesson's prerequisites are not

@@ -1,7 +1,7 @@
 // Chaos test: injects random faults into a temporary lab, kills halab at random moments, and audits
 // the cluster after every step. Stops at the first failed audit and writes a report.
 //
-//   node --import tsx scripts/chaos.ts [--seed N] [--minutes M] [--plan PLAN] [--fencing]
+//   node scripts/chaos.ts [--seed N] [--minutes M] [--plan PLAN] [--fencing]
 //     [--clone] [--keep]
 //
 // The same seed makes the same choices, but their effects depend on timing. PLAN is one of:
@@ -588,7 +588,7 @@ const plans: Record<string, () => Generator<Step>> = {
       [1, () => createUpStep({ recreatesLab: true })],
     ];
     for (const [count, make] of parts) {
-      for (let killed = 0; killed < count; ) {
+      for (let killed = 0; killed < count;) {
         const next = make();
         yield next;
         // A kill that came after halab had finished does not count.
@@ -607,7 +607,7 @@ if (values.plan === 'race' && !values.fencing) {
   console.error('The plan "race" needs --fencing.');
   process.exit(2);
 }
-const reproduceCommand = `node --import tsx scripts/chaos.ts ${values.fencing ? '--fencing ' : ''}${values.clone ? '--clone ' : ''}--seed ${seed} ${values.plan === 'random' ? `--minutes ${values.minutes}` : `--plan ${values.plan}`}`;
+const reproduceCommand = `node scripts/chaos.ts ${values.fencing ? '--fencing ' : ''}${values.clone ? '--clone ' : ''}--seed ${seed} ${values.plan === 'random' ? `--minutes ${values.minutes}` : `--plan ${values.plan}`}`;
 if (!values.keep) assertLabNamesFree(values.lab);
 else if (labExists(values.lab)) assertLabNamed();
 if (values.clone) assertLabNamesFree(bystanderLab);

@@ -6,14 +6,16 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-// Keep in step with `engines` in package.json.
-if (!(major >= 24 || (major === 22 && minor >= 13) || (major === 20 && minor >= 19))) {
+const readJson = (file) => JSON.parse(readFileSync(join(root, file), 'utf8'));
+
+// An older Node.js must get as far as this message, so this file avoids recent features.
+const minNodeMajor = Number(readJson('package.json').engines.node.slice('>='.length));
+if (Number.parseInt(process.versions.node, 10) < minNodeMajor) {
   console.error(
-    `halab needs Node.js 20.19+, 22.13+ or 24+, but this is ${process.versions.node}. ` +
-      'Install a supported version from https://nodejs.org and run the command again.',
+    `✗ halab needs Node.js ${minNodeMajor} or newer, but this is ${process.versions.node}.\n` +
+      '  Next: Install it from https://nodejs.org/en/download, then run the command again.',
   );
-  process.exit(2);
+  process.exit(3);
 }
 
 /** Runs npm in the clone, and exits with code 3 if npm fails. */
@@ -31,18 +33,16 @@ export function runNpm(title, args) {
   }
 }
 
-const readPackages = (lockFile) => JSON.parse(readFileSync(join(root, lockFile), 'utf8')).packages;
-
 /** Returns true if a finished installation has every required package in its locked version. */
 function isInstalled() {
   let installed;
   try {
-    installed = readPackages('node_modules/.package-lock.json');
+    installed = readJson('node_modules/.package-lock.json').packages;
   } catch {
     // npm writes this file last, so an interrupted installation leaves it missing or incomplete.
     return false;
   }
-  return Object.entries(readPackages('package-lock.json')).every(
+  return Object.entries(readJson('package-lock.json').packages).every(
     ([path, { version, optional }]) =>
       path === '' ||
       optional ||

@@ -60,7 +60,7 @@ const [program = '', ...clockArgs] = buildClockCommand(
   clockFile,
   process.env.LAPTOP_SPEED_FACTOR ?? DEFAULT_FACTOR,
 );
-const command = isScript ? [process.execPath, '--import', 'tsx'] : halab;
+const command = isScript ? [process.execPath] : halab;
 const child = spawn(program, [...clockArgs, ...command, ...args], { stdio: 'inherit' });
 // The terminal already sends Ctrl-C to halab, and a second SIGINT would make it skip its cleanup.
 process.on('SIGINT', () => {});

@@ -1,5 +1,5 @@
 // Puts lab images and the added courses into a directory for deploy/build-image.sh:
-//   node --import tsx scripts/publish-images.ts DIRECTORY [IMAGE...]
+//   node scripts/publish-images.ts DIRECTORY [IMAGE...]
 import { selectImages } from '../src/app/images/select.ts';
 import { publishSharedContent } from '../src/classroom/shared-content.ts';
 import { listImages } from '../src/lab/image/store.ts';

@@ -1,7 +1,7 @@
 // Records the collector's output from the VMs of a running lab as a test fixture.
 //
-//   node --import tsx scripts/record-state.ts NAME [--lesson ID] [--lab LAB] [--note TEXT]
-//   node --import tsx scripts/record-state.ts NAME --ssh node1='ssh -p 2201 …' --ssh node2=…
+//   node scripts/record-state.ts NAME [--lesson ID] [--lab LAB] [--note TEXT]
+//   node scripts/record-state.ts NAME --ssh node1='ssh -p 2201 …' --ssh node2=…
 //       [--course COURSE]
 //
 // The fixture is test/fixtures/cluster/COURSE-VERSION/LESSON/NAME.txt, in the format that

@@ -1,6 +1,6 @@
 // Lists the checks of tasks and drills that have no recorded state in which they fail.
 //
-//   node --import tsx scripts/refusals.ts [--add DIR] [--verbose] [COURSE [LESSON ...]]
+//   node scripts/refusals.ts [--add DIR] [--verbose] [COURSE [LESSON ...]]
 //
 // --add first stores the states that a run with HALAB_RECORD_DIR=DIR has recorded, and drops those
 // that no check needs any more. --verbose also prints the refusal of every other check.

@@ -1,5 +1,5 @@
 // Copies the records of `npm run verify` into the pages that show results.
-// Usage: node --import tsx scripts/write-result-pages.ts
+// Usage: node scripts/write-result-pages.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listBuiltInCourses } from '../src/course/model/courses.ts';

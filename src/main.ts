@@ -3,7 +3,11 @@
 import { readFileSync } from 'node:fs';
 
 const packageFile = new URL('../package.json', import.meta.url);
-const version = (JSON.parse(readFileSync(packageFile, 'utf8')) as { version: string }).version;
+const { version, engines } = JSON.parse(readFileSync(packageFile, 'utf8')) as {
+  version: string;
+  engines: { node: `>=${number}` };
+};
+const minNodeMajor = Number(engines.node.slice(2));
 
 /** True once a write to stdout or stderr has failed. */
 let hasWriteFailed = false;
@@ -21,7 +25,13 @@ for (const stream of [process.stdout, process.stderr]) {
   });
 }
 
-if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ?? '')) {
+// npm only warns about `engines`, and an older Node.js would fail somewhere in the other modules.
+if (Number.parseInt(process.versions.node, 10) < minNodeMajor) {
+  process.stderr.write(
+    `✗ halab needs Node.js ${minNodeMajor} or newer, but this is ${process.versions.node}.\n  Next: Install it from https://nodejs.org/en/download, then run the command again.\n`,
+  );
+  process.exitCode = 3;
+} else if (process.argv.length === 3 && ['--version', '-V'].includes(process.argv[2] ?? '')) {
   process.stdout.write(`${version}\n`);
 } else if (process.argv[2] === '--complete') {
   const { complete } = await import('./cli/complete.ts');

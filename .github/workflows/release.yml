@@ -20,9 +20,9 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - run: npm run verify -- --status
-      - run: node --import tsx scripts/write-result-pages.ts && git diff --exit-code
+      - run: node scripts/write-result-pages.ts && git diff --exit-code
 
   draft:
     needs: verified
@@ -44,7 +44,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
       - name: Build the boxes
         run: |
           sudo apt-get update

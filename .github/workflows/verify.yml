@@ -20,7 +20,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # Some tests need root, which could otherwise use KVM.
       - run: sudo rm -f /dev/kvm

@@ -1,6 +1,6 @@
 # Save as .gitlab-ci.yml in a clone of halab. Runs the course in four parallel jobs.
 smoke:
-  image: node:24-trixie
+  image: node:26-trixie
   # The container needs no privileges. The VMs are emulated, which is several times slower, unless
   # the runner's config.toml has: devices = ["/dev/kvm"]
   parallel: 4

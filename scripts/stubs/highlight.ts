@@ -1,2 +1,3 @@
-/** Replaces cli-highlight in the bundle, which takes long to load. Returns the code unchanged. */
-export const highlight = (code: string): string => code;
+// Replaces emphasize in the bundle. halab renders code blocks itself, so no language is needed.
+export const all = {};
+export const createEmphasize = (): object => ({});

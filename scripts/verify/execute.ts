@@ -35,8 +35,7 @@ export async function executeRun(
   { dir, signal }: { readonly dir: string; readonly signal: AbortSignal },
 ): Promise<Ending> {
   const labName = getLabName(run);
-  const launcher =
-    run.speed === 'laptop' ? ['--import', 'tsx', 'scripts/laptop-speed.ts'] : ['scripts/start.mjs'];
+  const launcher = run.speed === 'laptop' ? ['scripts/laptop-speed.ts'] : ['scripts/start.mjs'];
   const halab = [process.execPath, ...launcher, '--lab', labName, '--yes'];
   const logFile = join(dir, OUTPUT_FILE);
   mkdirSync(dir, { recursive: true });

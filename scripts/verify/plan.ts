@@ -163,9 +163,7 @@ const readTrackedFiles = (paths: readonly string[]): string[] =>
     .filter(Boolean)
     .map((file) => readFileSync(join(packageRoot, file), 'utf8'));
 
-const runScript = (file: string, ...args: string[]): string[] => [
-  ...[process.execPath, '--import', 'tsx', file, ...args],
-];
+const runScript = (file: string, ...args: string[]): string[] => [process.execPath, file, ...args];
 
 /** Lists the tests that run only once. Each depends on the box, its own files and its lessons. */
 function listSingleRuns(): Run[] {

@@ -105,7 +105,7 @@ export function describeChanges(comparison: Comparison): string {
     const hasMoved = now.some((node) => !before.includes(node));
     const place =
       now.length === 0 ? 'Stopped' : `${hasMoved ? 'Now' : 'Still'} on ${formatList(now)}`;
-    servicesByPlace.set(place, [...(servicesByPlace.get(place) ?? []), service]);
+    servicesByPlace.getOrInsert(place, []).push(service);
   }
   return [
     ...listNewFencings(comparison).map(

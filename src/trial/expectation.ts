@@ -65,7 +65,7 @@ export async function waitForExpectation(
     : performance.now();
   const polls: Poll[] = [];
   const reported = new Set<string>();
-  for (let delayMs = 0; ; ) {
+  for (let delayMs = 0; ;) {
     // Waiting in the guest is cheaper than polling, but forbidden states occur during transitions.
     const idle = trial.never?.length ? null : cluster.waitForIdle(IDLE_WAIT_SECONDS);
     await Promise.all([sleepUnlessAborted(delayMs, signal), idle]);

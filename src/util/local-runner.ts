@@ -21,7 +21,7 @@ export const runLocally: Runner = async (command, options = {}) => {
   const [program, ...args] = command;
   if (program === undefined) throw new Error('The command is empty.');
   const started = performance.now();
-  const { onLine, terminal = false } = options;
+  const { onLine, terminal = false, timeoutMs } = options;
   const subprocess = execa(program, args, {
     reject: false,
     ...(onLine === undefined
@@ -32,14 +32,16 @@ export const runLocally: Runner = async (command, options = {}) => {
     ...(options.input === undefined ? {} : { input: options.input }),
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     env: { ...(terminal ? {} : englishLocaleEnv), ...options.env },
-    ...(options.timeoutMs === undefined ? {} : { timeout: scaleTimeout(options.timeoutMs) }),
+    // execa rejects fractions of a millisecond.
+    ...(timeoutMs === undefined ? {} : { timeout: Math.ceil(scaleTimeout(timeoutMs)) }),
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
     forceKillAfterDelay: 2000,
   });
   // execa also waits for the pipes to close, but another process may hold them open. ssh passes them
   // to its ControlMaster, which keeps them for as long as the remote command runs.
-  subprocess.once('exit', () => {
-    if (subprocess.killed) for (const stream of subprocess.stdio) stream?.destroy();
+  const child = subprocess.nodeChildProcess;
+  child.once('exit', () => {
+    if (child.killed) for (const stream of child.stdio) stream?.destroy();
   });
   const result = await subprocess;
   // Ctrl-C also reaches halab. Let halab handle it before the caller treats this as a failure.

@@ -134,20 +134,23 @@ function addTerminalRoute(api: Hono, options: DeskOptions, serveTerminal: ServeT
         ? next()
         : c.text('Too many terminals are open on this VM. Close one and try again.', 503);
     },
-    upgradeWebSocket((c) => ({
-      onOpen(_, { raw }) {
-        const machine = c.req.param('machine') as string;
-        const count = (delta: number) =>
-          terminalCounts.set(machine, (terminalCounts.get(machine) ?? 0) + delta);
-        const getUnavailableReason = () => explainUnavailableShell(watcher.getView(), machine);
-        const size = parseTerminalSize(c.req.query('columns'), c.req.query('rows'));
-        count(1);
-        const target = { lab, machine, shell, getUnavailableReason };
-        const bucket = new TokenBucket(MESSAGE_RATE_LIMIT, clock);
-        const request = { target, size, bucket, query: c.req.query() };
-        void serveTerminal(raw as WebSocket, request).finally(() => count(-1));
-      },
-    })),
+    upgradeWebSocket((c) => {
+      // The route's parameters are gone by the time that the socket opens.
+      const machine = c.req.param('machine') as string;
+      return {
+        onOpen(_, { raw }) {
+          const count = (delta: number) =>
+            terminalCounts.set(machine, (terminalCounts.get(machine) ?? 0) + delta);
+          const getUnavailableReason = () => explainUnavailableShell(watcher.getView(), machine);
+          const size = parseTerminalSize(c.req.query('columns'), c.req.query('rows'));
+          count(1);
+          const target = { lab, machine, shell, getUnavailableReason };
+          const bucket = new TokenBucket(MESSAGE_RATE_LIMIT, clock);
+          const request = { target, size, bucket, query: c.req.query() };
+          void serveTerminal(raw as WebSocket, request).finally(() => count(-1));
+        },
+      };
+    }),
   );
 }
 

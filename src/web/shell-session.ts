@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import type { Writable } from 'node:stream';
 import { buildSshCommand, describeSshError, getInteractiveSshOptions } from '../lab/ssh/ssh.ts';
 import type { Lab } from '../lab/state/lab.ts';
 import type { Shell } from '../lab/state/machine.ts';
@@ -144,7 +145,7 @@ export class ShellSession {
     if (this.isResizing) return;
     this.isResizing = true;
     const { shell, machine } = this.target;
-    for (let applied: TerminalSize | null = null; this.device !== null && applied !== this.size; ) {
+    for (let applied: TerminalSize | null = null; this.device !== null && applied !== this.size;) {
       applied = this.size;
       // The kernel then sends SIGWINCH to the foreground process.
       await shell.runAsRoot(
@@ -177,7 +178,7 @@ function startShell({ lab, machine }: TerminalTarget, size: TerminalSize) {
     stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
     env: { ...process.env, TERM: 'xterm-256color' },
   });
-  const lifeline = ssh.stdio[3] as NodeJS.WritableStream;
+  const lifeline = ssh.stdio[3] as Writable;
   ssh.once('exit', () => lifeline.end('\n'));
   // Ignore errors from writing to a process that has just exited.
   for (const stream of [ssh.stdin, lifeline]) stream.on('error', () => {});

@@ -35,7 +35,7 @@ interface TerminalRequest {
   /** The rate limiter for the page's messages. */
   readonly bucket: TokenBucket;
   /** The query parameters of the socket's URL. */
-  readonly query: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, string | undefined>>;
 }
 
 /** Connects a page's terminal to a shell. The promise resolves after the socket has closed. */

@@ -74,10 +74,13 @@ it("halab's own workflow runs the self-test", async () => {
   expect(await parseCommand(runScript(run).slice(2))).toMatchObject([{ selfTest: true }]);
 });
 
-it("halab's own workflow tests every major version of Node.js in `engines`", () => {
-  const { include } = readYaml('.github/workflows/ci.yml').jobs.test.strategy.matrix;
-  const tested = new Set(include.map(({ node }: { node: number }) => String(node)));
-  expect([...tested]).toEqual(readYaml('package.json').engines.node.match(/\d+(?=\.\d+\.)/g));
+it.each([
+  ...['ci', 'release', 'verify'].map((name) => `.github/workflows/${name}.yml`),
+  ...['docs/ci/github.yml', 'docs/ci/gitlab.yml', '.devcontainer/Dockerfile'],
+])('%s uses the oldest Node.js that `engines` allows', (file) => {
+  const text = readFileSync(join(packageRoot, file), 'utf8');
+  const ranges = text.match(/(?<=node-version: |node:)\d+/g)?.map((major) => `>=${major}`);
+  expect(new Set(ranges)).toEqual(new Set([readYaml('package.json').engines.node]));
 });
 
 it("halab's own workflow runs the full sweeps", () => {

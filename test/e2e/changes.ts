@@ -2,7 +2,7 @@
 // polls immediately, then reverts the change and polls again. A second poller runs all the time, as
 // `halab watch` would, and keeps the nodes' status cache filled.
 //
-//   node --import tsx test/e2e/changes.ts [--lab NAME]
+//   node test/e2e/changes.ts [--lab NAME]
 //
 // With --lab it uses that running lab, in which the lesson web-server must be solved.
 

@@ -1,6 +1,6 @@
 // Tests the checks http, vrrp, haproxy, placement and node-attribute on the VMs of a running lab.
 //
-//   node --import tsx test/e2e/check-states.ts --lab LAB COURSE [NAME ...]
+//   node test/e2e/check-states.ts --lab LAB COURSE [NAME ...]
 //
 // The script puts the lab into each state of check-states/COURSE.yaml in turn, verifies the message
 // code of each check, and records the state for the unit tests. That file says which lab it needs.

@@ -2,7 +2,7 @@
 // and reverts the state. Each observation is saved as a fixture for the unit tests.
 //
 //   halab --lab LAB reset quorum
-//   node --import tsx test/e2e/failover-states.ts --lab LAB [STATE ...]
+//   node test/e2e/failover-states.ts --lab LAB [STATE ...]
 
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';

@@ -1,7 +1,7 @@
 // Goes through the guided course in tmux, on VMs, typing menu keys and shell commands as a learner
 // would. If expected text does not appear in time, it fails and prints the screen.
 //
-//   node --import tsx test/e2e/guided-course.ts [LESSON ...]
+//   node test/e2e/guided-course.ts [LESSON ...]
 //
 // Without arguments it runs all lessons. Environment variables:
 //   HALAB_E2E_FLAVOUR=crmsh      type the crmsh solutions

@@ -1,7 +1,7 @@
 // Tests halab on unusual hosts and home directories. Run it as root on Debian. It takes about ten
 // minutes.
 //
-//   node --import tsx test/e2e/homes.ts
+//   node test/e2e/homes.ts
 //
 // - A new user with a home of mode 0700 and umask 077 builds the box through a proxy that needs a
 //   password, while /var/tmp is mounted noexec and apt does not trust Debian's keys.

@@ -1,8 +1,8 @@
 // Tests halab on the userland of another distribution, from a fresh clone to `destroy`, and checks
 // that nothing is left behind. Needs root, mmdebstrap and overlayfs.
 //
-//   node --import tsx test/e2e/host.ts debian12 | debian13 | sid [--part PART]
-//   node --import tsx test/e2e/host.ts minimal
+//   node test/e2e/host.ts debian12 | debian13 | sid [--part PART]
+//   node test/e2e/host.ts minimal
 //
 // PART is one of:
 //   doctor    only the host setup
@@ -67,7 +67,7 @@ if (
   (isMinimal && options.part !== 'all')
 ) {
   console.error(
-    `Usage: node --import tsx test/e2e/host.ts ${distributions.join(' | ')} [--part ${parts.join(' | ')}]`,
+    `Usage: node test/e2e/host.ts ${distributions.join(' | ')} [--part ${parts.join(' | ')}]`,
   );
   process.exit(2);
 }

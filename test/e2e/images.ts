@@ -1,6 +1,6 @@
 // Tests lab images on VMs. Build halab first. `transfer` needs root. The images that the test builds are kept.
 //
-//   node --import tsx test/e2e/images.ts [PART ...]
+//   node test/e2e/images.ts [PART ...]
 //
 // The parts are:
 //   series     twenty clones in a row of the fenced DRBD cluster, three of them with a drill
@@ -305,9 +305,7 @@ const parts: Record<string, () => Promise<void>> = {
 };
 const selected = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(parts);
 if (!selected.every((name) => Object.hasOwn(parts, name))) {
-  console.error(
-    `Usage: node --import tsx test/e2e/images.ts [${Object.keys(parts).join(' | ')}] ...`,
-  );
+  console.error(`Usage: node test/e2e/images.ts [${Object.keys(parts).join(' | ')}] ...`);
   process.exit(2);
 }
 assertLabNamesFree(FIRST, SECOND);

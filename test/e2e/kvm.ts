@@ -2,8 +2,8 @@
 // test does not use this computer's /dev/kvm. It needs root, mmdebstrap, overlayfs, 7 GB of memory
 // and a built box in HALAB_CI_HOME or halab's home.
 //
-//   node --import tsx test/e2e/kvm.ts [--keep] [STAGE ...]
-//   node --import tsx test/e2e/kvm.ts --attach PID [STAGE ...]
+//   node test/e2e/kvm.ts [--keep] [STAGE ...]
+//   node test/e2e/kvm.ts --attach PID [STAGE ...]
 //
 // Without STAGE, all stages in kvm/stages.ts run. The test installs HEAD, not the working tree.
 //
@@ -33,7 +33,7 @@ if (
   (options.attach !== undefined && (options.keep || !/^\d+$/.test(options.attach)))
 ) {
   console.error(
-    `Usage: node --import tsx test/e2e/kvm.ts [--keep | --attach PID] [${Object.keys(stages).join(' | ')}] ...`,
+    `Usage: node test/e2e/kvm.ts [--keep | --attach PID] [${Object.keys(stages).join(' | ')}] ...`,
   );
   process.exit(2);
 }
@@ -79,7 +79,7 @@ try {
       : { pid: Number(options.attach), environment: sandboxEnvironment, logFile };
   isKept = options.keep;
   if (isKept) {
-    log(`to run more stages: node --import tsx test/e2e/kvm.ts --attach ${sandbox.pid} STAGE`);
+    log(`to run more stages: node test/e2e/kvm.ts --attach ${sandbox.pid} STAGE`);
     log(`to log in: nsenter -t ${sandbox.pid} -m -p ssh -F ${vmDir}/ssh_config student@kvm-host`);
   }
   const host = connectToHost(sandbox);

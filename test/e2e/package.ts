@@ -2,7 +2,7 @@
 // makes that read-only, and runs it from there and through npx. Needs no VM and no registry. As
 // root, it creates a temporary user. It takes about a minute.
 //
-//   node --import tsx test/e2e/package.ts
+//   node test/e2e/package.ts
 
 import assert from 'node:assert/strict';
 import {

@@ -3,7 +3,7 @@
 // before DRBD notices the cut, while the fence-peer handler runs, and after it has finished.
 //
 //   halab --lab LAB reset quorum
-//   node --import tsx test/e2e/replication-cuts.ts --lab LAB
+//   node test/e2e/replication-cuts.ts --lab LAB
 
 import assert from 'node:assert/strict';
 import { parseArgs } from 'node:util';
@@ -34,10 +34,11 @@ const peerIsFenced = {
   },
 } as const;
 
+const { parameters } = drill.fault;
+assert(parameters.run?.includes('--on-active=30'), 'The drill no longer uses a 30 s timer.');
+
 let failedCount = 0;
 for (const seconds of DELAYS_SECONDS) {
-  const { parameters } = drill.fault;
-  assert(parameters.run?.includes('--on-active=30'), 'The drill no longer uses a 30 s timer.');
   const run = parameters.run?.replace('--on-active=30', `--on-active=${seconds}`) ?? '';
   const fault = { ...drill.fault, parameters: { ...parameters, run } };
   const { passed, verdicts } = await runDrill(

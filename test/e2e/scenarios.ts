@@ -1,6 +1,6 @@
 // Tests `halab scenario run` on VMs, with the variants in scenarios/variants.yaml.
 //
-// Usage: node --import tsx test/e2e/scenarios.ts DIRECTORY [VARIANT...]
+// Usage: node test/e2e/scenarios.ts DIRECTORY [VARIANT...]
 //
 // DIRECTORY receives the reports. A trial does not run again while it has a valid verdict there.
 // Each variant runs one trial of the default plan, with and without its change. To look for false

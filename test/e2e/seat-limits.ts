@@ -1,5 +1,5 @@
 // Verifies the limits of a seat's account with real attacks, and needs no VM. Run it as root:
-//   node --import tsx test/e2e/seat-limits.ts
+//   node test/e2e/seat-limits.ts
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmdirSync } from 'node:fs';

@@ -1,6 +1,6 @@
 // Tests a lesson's checks with wrong and with unusual set-ups, on the VMs of a running lab.
 //
-//   node --import tsx test/e2e/setups.ts --lab LAB [--dir DIR] [--cold-start] LESSON [NAME ...]
+//   node test/e2e/setups.ts --lab LAB [--dir DIR] [--cold-start] LESSON [NAME ...]
 //
 // The lab must be at the end of the lesson, as `halab smoke --keep LESSON` leaves it. For each set-up
 // in DIR/LESSON.yaml, this script applies the set-up, checks one task, and restores the VMs.

@@ -3,7 +3,7 @@
 // seats have in-memory labs. The test needs a Node.js from nodejs.org or NodeSource, which it copies
 // to the VM.
 //
-//   npm run build && halab box build && node --import tsx test/e2e/systemd.ts
+//   npm run build && halab box build && node test/e2e/systemd.ts
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

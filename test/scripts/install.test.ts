@@ -14,7 +14,8 @@ const remove = (path: string) => rmSync(join(clone, path), { recursive: true });
 
 beforeEach(() => {
   clone = mkdtempSync(join(tmpdir(), 'halab-install-'));
-  cpSync(join(packageRoot, 'scripts/install.mjs'), join(clone, 'scripts/install.mjs'));
+  for (const file of ['scripts/install.mjs', 'package.json'])
+    cpSync(join(packageRoot, file), join(clone, file));
   mkdirSync(join(clone, 'node_modules/vitest'), { recursive: true });
   write('node_modules/vitest/package.json', '{}');
   const required = { 'node_modules/vitest': { version: '2' } };
@@ -58,4 +59,13 @@ it('runs no test if the installation fails', () => {
   const { status, stderr } = runTestScript();
   expect(status).toBe(3);
   expect(stderr).not.toContain('vitest');
+});
+
+it.each(['scripts/install.mjs', 'src/main.ts'])('%s refuses a Node.js that is too old', (file) => {
+  cpSync(join(packageRoot, file), join(clone, file));
+  write('package.json', JSON.stringify({ type: 'module', engines: { node: '>=100' } }));
+  expect(spawnSync(process.execPath, [file], { cwd: clone, encoding: 'utf8' })).toMatchObject({
+    status: 3,
+    stderr: expect.stringContaining(`Node.js 100 or newer, but this is ${process.versions.node}.`),
+  });
 });

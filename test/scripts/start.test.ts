@@ -9,7 +9,7 @@ import { packageRoot } from '../../src/util/paths.ts';
 let clone = '';
 beforeEach(() => {
   clone = realpathSync(mkdtempSync(join(tmpdir(), 'halab-start-')));
-  for (const file of ['scripts/start.mjs', 'scripts/install.mjs'])
+  for (const file of ['package.json', 'scripts/start.mjs', 'scripts/install.mjs'])
     cpSync(join(packageRoot, file), join(clone, file));
   mkdirSync(join(clone, 'node_modules'));
   for (const file of ['package-lock.json', 'node_modules/.package-lock.json'])

@@ -5,7 +5,7 @@ import { until } from '../support/wait.ts';
 it('flags a missing executable, but not a command that fails or times out', async () => {
   expect(await runLocally(['halab-missing-executable'])).toMatchObject({ notFound: true });
   expect(await runLocally(['false'])).not.toHaveProperty('notFound');
-  const slow = await runLocally(['sleep', '600'], { timeoutMs: 10 });
+  const slow = await runLocally(['sleep', '600'], { timeoutMs: 10.5 });
   expect(slow.timedOut).toBe(true);
   expect(slow).not.toHaveProperty('notFound');
 });

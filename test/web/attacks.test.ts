@@ -101,12 +101,12 @@ describe('static files', () => {
   });
 
   it.each([
-    '/../in-memory-server.ts',
-    '/..%2f..%2fetc/passwd',
-    '/%2e%2e/%2e%2e/etc/passwd',
-    '//etc/passwd',
-  ])('do not include %s', async (path) => {
-    expect(await createClient().request(path)).toMatchObject({ status: 404 });
+    ['/../in-memory-server.ts', 404],
+    ['/..%2f..%2fetc/passwd', 404],
+    ['/%2e%2e/%2e%2e/etc/passwd', 400],
+    ['//etc/passwd', 404],
+  ])('do not include %s', async (path, status) => {
+    expect(await createClient().request(path)).toMatchObject({ status });
   });
 });
 

@@ -1,5 +1,5 @@
 // Serves the built web UI for an in-memory lab, to work on the page without VMs:
-//   node --import tsx test/web/try.ts [PORT [FIXTURE]]
+//   node test/web/try.ts [PORT [FIXTURE]]
 // FIXTURE names a recorded state in test/fixtures. While the server runs, enter another fixture
 // name, or a VM and a power state such as "node2 off". Ctrl-C stops the server.
 

@@ -78,14 +78,13 @@ export async function collectReport(
         return [];
       }),
     );
-    await create({ file: archive, cwd: dir, prefix, gzip: true }, readdirSync(dir)).catch(
-      (error: Error) => {
-        throw new HalabError('The report could not be written.', {
-          reason: error.message,
-          next: `Choose a file in another directory: ${halabCommand(lab.state.name, 'report FILE')}`,
-        });
-      },
-    );
+    const options = { file: archive, cwd: dir, prefix, gzip: true, strict: true };
+    await create(options, readdirSync(dir)).catch((error: Error) => {
+      throw new HalabError('The report could not be written.', {
+        reason: error.message,
+        next: `Choose a file in another directory: ${halabCommand(lab.state.name, 'report FILE')}`,
+      });
+    });
     return unreachable.flat();
   } finally {
     rmSync(dir, { recursive: true, force: true });

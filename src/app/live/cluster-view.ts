@@ -84,13 +84,7 @@ export interface HeartbeatView {
 }
 
 export type ResourceProblem =
-  | 'blocked'
-  | 'failed'
-  | 'orphaned'
-  | 'multiple-active'
-  | 'unmanaged'
-  | 'disabled'
-  | 'stopped';
+  'blocked' | 'failed' | 'orphaned' | 'multiple-active' | 'unmanaged' | 'disabled' | 'stopped';
 
 export interface ResourceView {
   readonly id: string;

@@ -48,11 +48,11 @@ export function createGateway(classroom: Classroom): Hono<DeskEnv> {
     )
     .get(
       '/terminals/:machine{[a-z0-9-]+}',
-      acceptSocket(classroom, (page, c) => {
+      acceptSocket(classroom, (page, c, { machine }) => {
         const { seat, role, session } = c.var;
         const { columns, rows } = parseTerminalSize(c.req.query('columns'), c.req.query('rows'));
         const isSecond = c.req.query('second') === 'true';
-        const path = `/terminals/${c.req.param('machine')}?columns=${columns}&rows=${rows}&role=${role}&second=${isSecond}`;
+        const path = `/terminals/${machine}?columns=${columns}&rows=${rows}&role=${role}&second=${isSecond}`;
         relay(page, seat, path, (isKeyboardInput) => {
           const mayType =
             role !== 'watch' &&
@@ -69,25 +69,32 @@ export function createGateway(classroom: Classroom): Hono<DeskEnv> {
 }
 
 /** Upgrades a request to a WebSocket that is counted, rate-limited and closed with its seat. */
-function acceptSocket(classroom: Classroom, serve: (page: WebSocket, c: Context<DeskEnv>) => void) {
-  return upgradeWebSocket((c: Context<DeskEnv>) => ({
-    onOpen(_, { raw }) {
-      const page = raw as WebSocket;
-      const { seat, role } = c.var;
-      if (role === 'learner' && !seat.quota.takeSocket(c.req.path.replace(/^.*?\/api/, ''), page))
-        return page.terminate();
-      seat.sockets[role] += 1;
-      classroom.requestUpdate();
-      const stopListening = onAbort(seat.removed, () => page.terminate());
-      page.once('close', () => {
-        seat.sockets[role] -= 1;
+function acceptSocket(
+  classroom: Classroom,
+  serve: (page: WebSocket, c: Context<DeskEnv>, params: Record<string, string>) => void,
+) {
+  return upgradeWebSocket((c: Context<DeskEnv>) => {
+    // The route's parameters are gone by the time that the socket opens.
+    const params = c.req.param();
+    return {
+      onOpen(_, { raw }) {
+        const page = raw as WebSocket;
+        const { seat, role } = c.var;
+        if (role === 'learner' && !seat.quota.takeSocket(c.req.path.replace(/^.*?\/api/, ''), page))
+          return page.terminate();
+        seat.sockets[role] += 1;
         classroom.requestUpdate();
-        stopListening();
-      });
-      guardSocket(page, c.var.session);
-      serve(page, c);
-    },
-  }));
+        const stopListening = onAbort(seat.removed, () => page.terminate());
+        page.once('close', () => {
+          seat.sockets[role] -= 1;
+          classroom.requestUpdate();
+          stopListening();
+        });
+        guardSocket(page, c.var.session);
+        serve(page, c, params);
+      },
+    };
+  });
 }
 
 /** Closes a page's socket if the page floods it, stops answering pings or loses its sign-in. */

@@ -113,7 +113,7 @@ export async function runCoursePackCommand(_global: GlobalOptions, dir = '.'): P
   const problems = lintCourse(dir);
   if (problems.length > 0) throw new LessonError(dir, problems);
   // Unpack the archive as a recipient would, so that an archive they would reject is never written.
-  const { name } = await unpackCourse(archive);
+  const { name } = unpackCourse(archive);
   const file = `${name}.tar.gz`;
   writeFileSync(file, archive);
   reportUnusedFiles(unused.filter((path) => path !== file));

@@ -1,5 +1,5 @@
 import { Lexer, Marked, type RendererObject, type Token, type Tokens } from 'marked';
-import { markedTerminal } from 'marked-terminal';
+import { markedTerminal, type TerminalRendererOptions } from 'marked-terminal';
 import { isBareHostName } from '../../course/text/links.ts';
 import { stripControlChars } from '../../util/sanitize.ts';
 import { createStyle, renderTable, type Style, wrap } from './style.ts';
@@ -24,7 +24,7 @@ function renderTokens(tokens: Token[], style: Style): string {
  * Returns the options for the `marked-terminal` library. They replace the library's default colours
  * with halab's colours.
  */
-function getMarkedTerminalOptions(style: Style): object {
+function getMarkedTerminalOptions(style: Style): TerminalRendererOptions {
   const heading = (text: string): string => wrap(text, style.width).replace(/.+/g, style.heading);
   return {
     // The `reflowText` option is not used because it treats colour codes as word boundaries. That
@@ -55,7 +55,7 @@ function getMarkedTerminalOptions(style: Style): object {
 
 /**
  * Returns custom Markdown renderers for links, lists, tables, quotes and code. They replace the
- * renderers of marked-terminal 7.3, whose options cannot produce the layout that halab needs.
+ * renderers of marked-terminal 8, whose options cannot produce the layout that halab needs.
  */
 function getRendererOverrides(style: Style): RendererObject {
   return {
@@ -72,7 +72,7 @@ function getRendererOverrides(style: Style): RendererObject {
     },
     // The library indents a quote after wrapping it, so it overflows and looks like a code block.
     blockquote: ({ tokens }) => `${renderWithPrefix(tokens, style, `${style.symbols.bar} `)}\n\n`,
-    // The library colours code only through cli-highlight, which is left out of the bundle because
+    // The library colours code only through emphasize, which is left out of the bundle because
     // it loads slowly.
     code: ({ text }) => `${text.replace(/.+/g, (line) => `    ${style.code(line)}`)}\n\n`,
   };

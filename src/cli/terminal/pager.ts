@@ -208,7 +208,7 @@ class Pager {
  */
 export function paginate(lines: readonly string[], height: number): string[][] {
   const pages: string[][] = [];
-  for (let start = 0; start < lines.length; ) {
+  for (let start = 0; start < lines.length;) {
     // Skip empty lines at the top of a page.
     if (lines[start] === '') {
       start += 1;

@@ -107,10 +107,7 @@ async function runPrompt(
   }
 }
 
-/**
- * Builds a theme with halab's colours for the `inquirer` prompt library. The library's default
- * theme is unsuitable because it uses `util.styleText`, which ignores NO_COLOR on Node 20.
- */
+/** Builds a theme with halab's colours and symbols for the `inquirer` prompt library. */
 function buildTheme(style: Style): object {
   return {
     prefix: { idle: style.accent('?'), done: style.good(style.symbols.good) },

@@ -35,7 +35,7 @@ export async function addCourse(source: string, onUnused?: OnUnused): Promise<st
   const archive = stats.isDirectory() ? await packCourse(source, onUnused) : readArchive(source);
   // Validate the source too, so that diagnostics point to the author's files.
   if (stats.isDirectory()) assertValidCourse(source);
-  const { name, files } = await unpackCourse(archive, onUnused);
+  const { name, files } = unpackCourse(archive, onUnused);
   if (listBuiltInCourses().includes(name))
     throw usageError(
       `The course cannot be added, because "${name}" is the name of a built-in course.`,

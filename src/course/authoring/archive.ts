@@ -1,7 +1,8 @@
 import { realpathSync, type Stats } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
-import { create, Parser, type ReadEntry } from 'tar';
+import { create, type ReadEntry, type TarError, TarReaderSync } from 'tar';
 import { usageError } from '../../util/errors.ts';
 import { halabCommand } from '../../util/halab-command.ts';
 import { isCourseName } from '../model/courses.ts';
@@ -55,46 +56,38 @@ export async function packCourse(dir: string, onUnused?: OnUnused): Promise<Buff
   const realDir = realpathSync(dir);
   const name = basename(realDir);
   assertCourseName(name);
-  let problem: string | null = null;
-  const stream = create(
-    {
-      cwd: dirname(realDir),
-      gzip: true,
-      portable: true,
-      filter: (path, entry) => {
-        const stats = entry as Stats;
-        const relativePath = path.slice(name.length + 1);
-        const isDirectoryName = !stats.isFile() && /^([a-z][a-z0-9-]*)?$/.test(relativePath);
-        if (!isDirectoryName && !isCourseFile(relativePath)) {
-          onUnused?.(relativePath);
-          return false;
-        }
-        if (stats.isSymbolicLink())
-          problem ??= `${JSON.stringify(path)} is a link, but a course may contain only files and directories.`;
-        if (stats.size > MAX_UNPACKED_BYTES)
-          problem ??= `${JSON.stringify(path)} is too large for a course.`;
-        return problem === null;
-      },
-    },
-    [name],
-  );
-  const archive = await stream.concat();
-  if (problem !== null) throw usageError(problem, `Replace that file in ${dir}.`);
-  return archive;
+  const filter = (path: string, entry: unknown): boolean => {
+    const stats = entry as Stats;
+    const relativePath = path.slice(name.length + 1);
+    const isDirectoryName = !stats.isFile() && /^([a-z][a-z0-9-]*)?$/.test(relativePath);
+    if (!isDirectoryName && !isCourseFile(relativePath)) {
+      onUnused?.(relativePath);
+      return false;
+    }
+    const createError = (problem: string): Error =>
+      usageError(`${JSON.stringify(path)} ${problem}.`, `Replace that file in ${dir}.`);
+    if (stats.isSymbolicLink())
+      throw createError('is a link, but a course may contain only files and directories');
+    if (stats.size > MAX_UNPACKED_BYTES) throw createError('is too large for a course');
+    // The loader explains a pipe or a device better than the error of `strict` does.
+    return stats.isFile() || stats.isDirectory();
+  };
+  const options = { cwd: dirname(realDir), gzip: true, portable: true, strict: true, filter };
+  return buffer(create(options, [name]));
 }
 
 /**
  * Unpacks a course archive in memory, without writing to disk.
  * @throws HalabError (exit 2) if the archive is damaged, too large, or has an unsafe entry.
  */
-export async function unpackCourse(archive: Buffer, onUnused?: OnUnused): Promise<CourseFiles> {
-  const entries = await parseTar(decompress(archive));
+export function unpackCourse(archive: Buffer, onUnused?: OnUnused): CourseFiles {
+  const entries = parseTar(decompress(archive));
   if (entries.length > MAX_ENTRIES)
     throw createSizeError(
       `The archive has ${entries.length} files and directories; the limit is ${MAX_ENTRIES}.`,
     );
   const files = new Map<string, Buffer>();
-  for (const { path, type, chunks } of entries) {
+  for (const { path, type, content } of entries) {
     const reason = explainUnsafeEntry(path, type);
     if (reason !== null) throw createArchiveError(reason);
     // `tar -czf FILE ./NAME` prefixes each path with "./".
@@ -102,7 +95,7 @@ export async function unpackCourse(archive: Buffer, onUnused?: OnUnused): Promis
     if (type === 'Directory') continue;
     if (files.has(file))
       throw createArchiveError(`The archive entry ${JSON.stringify(path)} occurs twice.`);
-    files.set(file, Buffer.concat(chunks));
+    files.set(file, content);
   }
   const names = new Set([...files.keys()].map((file) => file.split('/')[0] ?? ''));
   const [name = ''] = names;
@@ -142,10 +135,7 @@ export const createSizeError = (reason: string): Error =>
 function decompress(archive: Buffer): Buffer {
   try {
     const tar = gunzipSync(archive, { maxOutputLength: MAX_UNPACKED_BYTES });
-    // If the output starts like gzip or zstd data, the tar library decompresses it again, with no
-    // size limit.
-    const isCompressedAgain = [0x1f, 0x28].includes(tar[0] ?? 0);
-    if (tar.toString('latin1', 257, 262) === 'ustar' && !isCompressedAgain) return tar;
+    if (tar.toString('latin1', 257, 262) === 'ustar') return tar;
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE')
@@ -157,29 +147,18 @@ function decompress(archive: Buffer): Buffer {
   throw createArchiveError('The file is damaged or not a tar.gz archive.');
 }
 
-interface Entry {
-  readonly path: string;
-  readonly type: ReadEntry['type'];
-  readonly chunks: readonly Buffer[];
-}
-
-function parseTar(tar: Buffer): Promise<Entry[]> {
-  return new Promise((resolve, reject) => {
-    const entries: Entry[] = [];
-    const parser = new Parser({
-      strict: true,
-      onReadEntry(entry) {
-        const chunks: Buffer[] = [];
-        entry.on('data', (chunk) => chunks.push(chunk));
-        entries.push({ path: entry.path, type: entry.type, chunks });
-      },
-    });
-    parser.on('error', ({ message }: Error) =>
-      reject(createArchiveError(`The archive is damaged: ${message}.`)),
-    );
-    parser.on('end', () => resolve(entries));
-    parser.end(tar);
-  });
+function parseTar(tar: Buffer): { path: string; type: ReadEntry['type']; content: Buffer }[] {
+  try {
+    // Unlike `entriesSync`, this reader has no codecs, so it cannot decompress the data again.
+    return Array.from(new TarReaderSync(tar, { strict: true }), ({ path, type, body }) => ({
+      path,
+      type,
+      content: Buffer.concat([...body]),
+    }));
+  } catch (error) {
+    const { tarCode, message } = error as TarError;
+    throw tarCode === undefined ? error : createArchiveError(`The archive is damaged: ${message}.`);
+  }
 }
 
 const forbiddenTypes: Partial<Record<ReadEntry['type'], string>> = {
@@ -188,6 +167,7 @@ const forbiddenTypes: Partial<Record<ReadEntry['type'], string>> = {
   CharacterDevice: 'a device',
   BlockDevice: 'a device',
   FIFO: 'a named pipe',
+  SparseFile: 'a sparse file',
 };
 
 /**

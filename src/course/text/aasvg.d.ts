@@ -1,4 +1,4 @@
 // aasvg does not ship type declarations.
-declare module 'aasvg/text2svg.js' {
-  export function diagramToSVG(diagram: string, options: object): string;
+declare module 'aasvg' {
+  export default function text2svg(diagram: string, options: object): string;
 }

@@ -25,7 +25,7 @@ export function tokenizeShell(code: string): ShellToken[] {
   const tokens: ShellToken[] = [];
   let expectsProgram = true;
   let delimiter: string | undefined;
-  for (let offset = 0; offset < code.length; ) {
+  for (let offset = 0; offset < code.length;) {
     let { kind, text } = readToken(code, offset);
     if (text === '\n' && delimiter !== undefined) {
       const rest = code.slice(offset);

@@ -1,4 +1,4 @@
-import { diagramToSVG } from 'aasvg/text2svg.js';
+import text2svg from 'aasvg';
 import { Marked, type Tokens } from 'marked';
 import { splitSession } from './extract-commands.ts';
 import { tokenizeShell } from './highlight-shell.ts';
@@ -35,7 +35,7 @@ const describeDiagram = (text: string): string =>
 
 /** Inside an image, an SVG can neither run scripts, nor load files, nor style the page. */
 function renderDiagram(text: string): string {
-  const svg = diagramToSVG(text, { style: {}, stretch: true, compatible: true });
+  const svg = text2svg(text, { style: {}, stretch: true, compatible: true });
   const url = `data:image/svg+xml,${encodeURIComponent(svg)}`;
   const alt = escapeHtml(`Diagram: ${describeDiagram(text).trim()}`);
   return `<p class="picture"><img src="${url}" alt="${alt}"></p>\n`;

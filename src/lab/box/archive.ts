@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
-import { Header, type ReadEntry } from 'tar';
+import { type EntryData, Header } from 'tar';
 import * as z from 'zod';
 import { halabCommand } from '../../util/halab-command.ts';
 import { readByteRange, tryParseJson } from '../../util/read-file.ts';
@@ -9,6 +9,7 @@ import { archNames } from '../state/arch.ts';
 import { topologyNameSchema } from '../state/topology-schema.ts';
 import {
   type ArchiveOptions,
+  type EntrySink,
   formatEntryPath,
   InvalidArchiveError,
   readTarFile,
@@ -97,7 +98,7 @@ export async function readBoxFile(
 async function readEntries(file: string, options: ArchiveOptions): Promise<Map<string, BoxEntry>> {
   const entries = new Map<string, BoxEntry>();
   let endBytes = 0;
-  const onEntry = (entry: ReadEntry): void => {
+  const onEntry = (entry: EntryData): EntrySink => {
     const { path, type, size: sizeBytes } = entry;
     if (type !== 'File' || !entryNames.includes(path) || entries.has(path))
       throw new UntrustedArchiveError(
@@ -108,18 +109,20 @@ async function readEntries(file: string, options: ArchiveOptions): Promise<Map<s
         `the box has been repacked or compressed. halab accepts only unchanged boxes from "${halabCommand(null, 'box export')}".`,
       );
     const offsetBytes = endBytes + TAR_BLOCK_BYTES;
-    endBytes = offsetBytes + entry.startBlockSize;
+    endBytes = offsetBytes + Math.ceil(sizeBytes / TAR_BLOCK_BYTES) * TAR_BLOCK_BYTES;
     const hash = createHash('sha256');
-    entry.on('end', () =>
-      entries.set(path, { offsetBytes, sizeBytes, sha256: hash.digest('hex') }),
-    );
-    entry.on('data', (chunk) => hash.update(chunk));
+    return {
+      onData: (chunk) => hash.update(chunk),
+      onEnd: () => entries.set(path, { offsetBytes, sizeBytes, sha256: hash.digest('hex') }),
+    };
   };
   await readTarFile(file, { onEntry }, options);
-  // Two blocks of zeros end a tar archive.
-  const extraBytes = statSync(file).size - endBytes - 2 * TAR_BLOCK_BYTES;
+  // Two blocks of zeros end a tar archive, but the parser stops at the first one.
+  const trailer = Buffer.alloc(2 * TAR_BLOCK_BYTES);
+  const extraBytes = statSync(file).size - endBytes - trailer.length;
   if (extraBytes < 0) throw new InvalidArchiveError('the box file is truncated.');
-  if (extraBytes > 0) throw new UntrustedArchiveError('the box file has data after its end.');
+  if (extraBytes > 0 || !readByteRange(file, endBytes, trailer.length).equals(trailer))
+    throw new UntrustedArchiveError('the box file has data after its end.');
   return entries;
 }
 
@@ -127,7 +130,7 @@ async function readEntries(file: string, options: ArchiveOptions): Promise<Map<s
  * Returns the header that `packBox` writes for an entry. Vagrant's bsdtar could read any other
  * header differently from halab, and so unpack a file that halab has not seen.
  */
-function encodeExpectedHeader({ path, size, mtime, mode = 0 }: ReadEntry): Buffer {
+function encodeExpectedHeader({ path, size, mtime, mode = 0 }: EntryData): Buffer {
   const block = Buffer.alloc(TAR_BLOCK_BYTES);
   const header = { path, size, mode: (mode & 0o755) | 0o600, ...(mtime && { mtime }) };
   new Header({ ...header, type: 'File' }).encode(block);

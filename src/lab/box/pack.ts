@@ -33,7 +33,8 @@ export async function packBox(
   const partialFile = `${file}.part`;
   try {
     // `readBoxFile` accepts only the uncompressed, portable format.
-    await create({ cwd, file: partialFile, portable: true }, [...boxFiles, 'manifest.json']);
+    const options = { cwd, file: partialFile, portable: true, strict: true };
+    await create(options, [...boxFiles, 'manifest.json']);
     storeBoxFile(box, partialFile);
     return true;
   } finally {

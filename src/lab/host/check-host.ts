@@ -15,14 +15,13 @@ import {
   checkSsh,
   checkVagrant,
 } from './requirements/programs.ts';
-import { checkDisk, checkMemory, checkNode } from './requirements/system.ts';
+import { checkDisk, checkMemory } from './requirements/system.ts';
 import { checkWsl } from './requirements/wsl.ts';
 import { markTimedOutChecks, trackTimeouts } from './timeouts.ts';
 
 const checks = [
   checkPlatform,
   checkWsl,
-  checkNode,
   checkQemu,
   checkQemuImg,
   checkQemuBuild,

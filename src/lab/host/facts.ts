@@ -15,7 +15,6 @@ export interface HostFacts {
   readonly platform: string;
   /** The CPU's architecture as a `process.arch` value, such as "x64" or "arm64". */
   readonly arch: string;
-  readonly nodeVersion: string;
   /** Null on Windows. */
   readonly uid: number | null;
   readonly user: string;
@@ -55,7 +54,6 @@ export function readHostFacts(dataDir: string): HostFacts {
   return {
     platform: process.platform,
     arch: getCpuArch(),
-    nodeVersion: process.versions.node,
     uid: uid === -1 ? null : uid,
     user: username,
     osRelease: readOrEmpty('/etc/os-release') || readOrEmpty('/usr/lib/os-release'),

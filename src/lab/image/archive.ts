@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { Header, type ReadEntry } from 'tar';
+import { type EntryData, Header } from 'tar';
 import * as z from 'zod';
 import { assertFreeSpace } from '../../util/free-space.ts';
 import { tryParseJson } from '../../util/read-file.ts';
@@ -20,6 +20,7 @@ import { getFormatVersion } from '../../util/state-file.ts';
 import {
   type ArchiveOptions,
   CHUNK_BYTES,
+  type EntrySink,
   formatEntryPath,
   InvalidArchiveError,
   readTarFile,
@@ -148,7 +149,7 @@ class Unpacker {
     this.dir = dir;
   }
 
-  readonly onEntry = (entry: ReadEntry): void => this.readEntry(entry);
+  readonly onEntry = (entry: EntryData): EntrySink => this.readEntry(entry);
   readonly onEnd = (): void => void this.finish();
   readonly onBytes = (bytes: number): void => {
     if (bytes > this.maxBytes)
@@ -170,14 +171,13 @@ class Unpacker {
     this.fd = null;
   }
 
-  private readEntry(entry: ReadEntry): void {
+  private readEntry(entry: EntryData): EntrySink {
     if (this.manifests === null) {
       if (entry.path !== INDEX_FILE || entry.type !== 'File' || entry.size > MAX_INDEX_BYTES)
         throw createNoIndexError();
-      const chunks: Buffer[] = [];
-      entry.on('end', () => this.readIndex(Buffer.concat(chunks).toString()));
-      entry.on('data', (chunk) => chunks.push(chunk));
-      return;
+      const chunks: Uint8Array[] = [];
+      const onEnd = (): void => this.readIndex(Buffer.concat(chunks).toString());
+      return { onData: (chunk) => chunks.push(chunk), onEnd };
     }
     const file = this.missing.get(entry.path);
     if (file === undefined || entry.type !== 'File' || entry.size !== file.bytes)
@@ -187,7 +187,7 @@ class Unpacker {
     const fd = openSync(join(this.dir, file.sha256), 'wx', 0o600);
     this.fd = fd;
     const hash = createHash('sha256');
-    entry.on('end', () => {
+    const onEnd = (): void => {
       if (hash.digest('hex') !== file.sha256)
         throw new UntrustedArchiveError(
           'the archive is damaged: a file does not match its checksum.',
@@ -195,11 +195,12 @@ class Unpacker {
       fsyncSync(fd);
       this.close();
       this.missing.delete(file.sha256);
-    });
-    entry.on('data', (chunk) => {
+    };
+    const onData = (chunk: Uint8Array): void => {
       hash.update(chunk);
       writeFileSync(fd, chunk);
-    });
+    };
+    return { onData, onEnd };
   }
 
   private readIndex(text: string): void {

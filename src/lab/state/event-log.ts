@@ -105,7 +105,7 @@ function openLineReader(file: string): LineReader | null {
     },
     *readLines() {
       const chunk = Buffer.alloc(65_536);
-      for (let count = readSync(fd, chunk, 0, chunk.length, offset); count > 0; ) {
+      for (let count = readSync(fd, chunk, 0, chunk.length, offset); count > 0;) {
         offset += count;
         pending = Buffer.concat([pending, chunk.subarray(0, count)]);
         for (let end = pending.indexOf('\n'); end >= 0; end = pending.indexOf('\n')) {

@@ -58,7 +58,7 @@ async function downloadWithRetries(client: HttpClient, options: DownloadOptions)
   const { url, file, signal, retryDelayMs = 2000 } = options;
   // Without range support, every attempt starts at byte 0, so only a new maximum is progress.
   let largestBytes = 0;
-  for (let attempt = 1; ; ) {
+  for (let attempt = 1; ;) {
     try {
       return await downloadRemainder(client, options, getFileSize(file));
     } catch (error) {

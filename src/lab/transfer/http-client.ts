@@ -38,7 +38,8 @@ export async function createHttpClient(isHttpsOnly = false): Promise<HttpClient>
   const httpProxy = readProxyUrl('HTTP_PROXY');
   const httpsProxy = readProxyUrl('HTTPS_PROXY');
   const { EnvHttpProxyAgent, fetch } = await import('undici');
-  const trust = { ca: listTrustedCertificates() };
+  // A company installs its own certificate authority in the system's store.
+  const trust = { ca: [...tls.getCACertificates('default'), ...tls.getCACertificates('system')] };
   // Send plain HTTP as ordinary proxy requests: many proxies allow CONNECT only to port 443.
   const agent = new EnvHttpProxyAgent({
     httpProxy,
@@ -58,15 +59,6 @@ export async function createHttpClient(isHttpsOnly = false): Promise<HttpClient>
     get: (url, headers, signal) => fetch(url, { headers, signal: signal ?? null, dispatcher }),
     close: () => agent.destroy(),
   };
-}
-
-/**
- * Returns Node's CA certificates and the system's, where a company installs its own. Returns
- * undefined, which selects only Node's, before Node.js 22.15.
- */
-function listTrustedCertificates(): string[] | undefined {
-  const { getCACertificates } = tls as { getCACertificates?: (type: string) => string[] };
-  return getCACertificates && ['default', 'system'].flatMap((type) => getCACertificates(type));
 }
 
 /**

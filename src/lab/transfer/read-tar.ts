@@ -2,7 +2,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
-import { Parser, type ReadEntry } from 'tar';
+import { type EntryData, type ParseEvent, Parser, type TarError } from 'tar';
 import { stripControlChars } from '../../util/sanitize.ts';
 
 /** Thrown for an invalid box or image file. The message is written to follow "FILE: ". */
@@ -21,9 +21,14 @@ export interface ArchiveOptions {
   readonly onProgress?: (fraction: number) => void;
 }
 
+/** Receives the content of one entry. `onEnd` does not run if the entry is truncated. */
+export interface EntrySink {
+  readonly onData: (chunk: Uint8Array) => void;
+  readonly onEnd?: () => void;
+}
+
 interface TarHandlers {
-  /** Must consume the entry's data synchronously, or throw. */
-  readonly onEntry: (entry: ReadEntry) => void;
+  readonly onEntry: (entry: EntryData) => EntrySink;
   /** Receives the number of uncompressed bytes so far, before they are parsed. */
   readonly onBytes?: (bytes: number) => void;
   /** Runs at the end-of-archive marker, which a truncated archive lacks. */
@@ -31,11 +36,12 @@ interface TarHandlers {
 }
 
 /** Quotes the path of an untrusted entry for an error message. */
-export const formatEntryPath = ({ path }: Pick<ReadEntry, 'path'>): string =>
+export const formatEntryPath = ({ path }: Pick<EntryData, 'path'>): string =>
   JSON.stringify(stripControlChars(path).slice(0, 80));
 
 /**
- * Reads an untrusted tar archive, which may be gzipped, without unpacking it.
+ * Reads an untrusted tar archive, which may be gzipped, without unpacking it. The caller must
+ * detect a truncated tar archive, because only the caller knows which entries to expect.
  * @throws InvalidArchiveError if the archive is damaged. Errors from the handlers and from reading
  * the file are passed on unchanged.
  */
@@ -52,23 +58,21 @@ export async function readTarFile(
   const chunks = isGzipped
     ? pipeline(raw, createGunzip({ chunkSize: CHUNK_BYTES }), () => {})
     : raw;
-  let hasEnded = false;
-  const parser = createStrictParser()
-    .on('entry', onEntry)
-    .on('eof', () => {
-      hasEnded = true;
-      onEnd?.();
-    });
+  // `entries()` would decompress the data again, unseen by `onBytes`, and skip unknown entry types.
+  const parser = new Parser({ strict: true });
+  let sink: EntrySink | undefined;
   let bytes = 0;
   try {
     for await (const chunk of chunks) {
-      // The parser would decompress such data itself, unseen by `onBytes`.
-      if (bytes === 0 && chunk[0] === GZIP_MAGIC[0])
-        throw new InvalidArchiveError('the file is not a tar archive, or is compressed twice.');
       bytes += chunk.length;
       onBytes?.(bytes);
-      // The parser holds all data after the end of the archive in memory.
-      if (!hasEnded) parser.write(chunk);
+      parser.push(chunk);
+      for (let event = parseNextEvent(parser); event; event = parseNextEvent(parser)) {
+        if (event.type === 'entry') sink = onEntry(checkEntry(event.entry));
+        else if (event.type === 'body') sink?.onData(event.data);
+        else if (event.type === 'entryEnd') sink?.onEnd?.();
+        else onEnd?.();
+      }
       onProgress?.(raw.bytesRead / size);
       signal?.throwIfAborted();
     }
@@ -79,20 +83,24 @@ export async function readTarFile(
   }
 }
 
-/** Creates a parser that rejects what the tar program of Vagrant could interpret differently. */
-const createStrictParser = (): Parser =>
-  new Parser({ strict: true, zstd: false })
-    .on('error', ({ message }: Error) => {
-      throw new InvalidArchiveError(
-        `the file is damaged or not a tar archive (${stripControlChars(message)}).`,
-      );
-    })
-    .on('ignoredEntry', (entry: ReadEntry) => {
-      throw new UntrustedArchiveError(`the entry ${formatEntryPath(entry)} is not a regular file.`);
-    })
-    .on('meta', (records: string) => {
-      if (records.includes('size='))
-        throw new UntrustedArchiveError(
-          'a pax header in the archive overrides the size of an entry.',
-        );
-    });
+function parseNextEvent(parser: Parser): ParseEvent | undefined {
+  try {
+    return parser.next();
+  } catch (error) {
+    const { message, recoverable } = error as TarError;
+    const detail = stripControlChars(message);
+    // After a valid first block, only a header that tar programs read differently is fatal.
+    if (recoverable === false && parser.offset > TAR_BLOCK_BYTES)
+      throw new UntrustedArchiveError(`the archive has an ambiguous header (${detail}).`);
+    throw new InvalidArchiveError(`the file is damaged or not a tar archive (${detail}).`);
+  }
+}
+
+/** Returns the entry, unless the tar program of Vagrant could interpret it differently. */
+function checkEntry(entry: EntryData): EntryData {
+  if (entry.ignore || entry.type === 'SparseFile')
+    throw new UntrustedArchiveError(`the entry ${formatEntryPath(entry)} is not a regular file.`);
+  if (entry.extended?.size !== undefined)
+    throw new UntrustedArchiveError('a pax header in the archive overrides the size of an entry.');
+  return entry;
+}

@@ -16,12 +16,7 @@ export type FaultParameters = Readonly<Record<string, string>>;
  * - `diskless`: DRBD continues without its local disk, and all resources run.
  */
 export type ExpectedOutcome =
-  | 'failover'
-  | 'peer-fenced'
-  | 'rejoined'
-  | 'restarted'
-  | 'unaffected'
-  | 'diskless';
+  'failover' | 'peer-fenced' | 'rejoined' | 'restarted' | 'unaffected' | 'diskless';
 
 /** The data and operations that a fault kind gets when it injects or reverts a fault. */
 export interface FaultContext {

@@ -159,6 +159,23 @@ describe('rejects a malicious archive without writing anything', () => {
       'The file is damaged or not a tar.gz archive.',
     ],
     [
+      'nested gzip data that looks like a tar header',
+      () => {
+        const inner = buildArchive(...validEntries());
+        // The flag 8 announces a file name, which puts "ustar" where a tar header has it.
+        const header = Buffer.from(inner.subarray(0, 10)).fill(8, 3, 4);
+        const fileName = Buffer.from(`${'x'.repeat(247)}ustar\0`);
+        return gzipSync(Buffer.concat([header, fileName, inner.subarray(10)]));
+      },
+      'The archive is damaged: ',
+    ],
+    [
+      'a sparse file',
+      () =>
+        buildArchive(...validEntries(), entry('friday/a/lesson.md', evil, { type: 'SparseFile' })),
+      '"friday/a/lesson.md" is a sparse file, but a course may contain only files and directories.',
+    ],
+    [
       'one lesson that is too large',
       () => buildArchive(...validEntries('friday', { 'names/lesson.md': 'x '.repeat(200_000) })),
       'friday/names/lesson.md: the file cannot be read: the file has 400000 bytes',

@@ -115,7 +115,7 @@ describe('named checks', () => {
 
 it('packs the files and the named checks of a course', async () => {
   load({}, { 'files/a@.service': 'x', 'files/.secret': 'x', 'checks/b.yaml': 'x' });
-  const { files } = await unpackCourse(await packCourse(courseDir));
+  const { files } = unpackCourse(await packCourse(courseDir));
   expect([...files.keys()].sort()).toEqual(['checks/b.yaml', 'course.yaml', 'files/a@.service']);
 });
 

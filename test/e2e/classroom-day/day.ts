@@ -4,7 +4,7 @@
 // namespaces, which also end all of its processes:
 //
 //   unshare --map-root-user --pid --kill-child --mount-proc \
-//     node --import tsx test/e2e/classroom-day/day.ts [SEATS] [KILLS]
+//     node test/e2e/classroom-day/day.ts [SEATS] [KILLS]
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Creates the root file system of a freshly installed distribution, with Node, npm and git.
+# Creates the root file system of a freshly installed distribution, with git and a copy of the
+# Node.js and npm in PATH, which must be a build from nodejs.org or NodeSource.
 #
 #   make-root.sh debian12 | debian13 | sid | minimal | debian13-vm DIR
 #
@@ -8,7 +9,7 @@
 # Output goes to DIR.log. Exit codes: 0 success, 1 failure, 2 usage error, 3 missing host tool.
 set -euo pipefail
 
-[ $# = 2 ] || { sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[ $# = 2 ] || { sed -n '2,9s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 root=$2
 
 # Reuse the mirror selection of the box build. The last line of build.sh would start a build.
@@ -16,7 +17,8 @@ root=$2
 source <(sed '$d' "$(dirname "$0")/../../../vagrant/box/build.sh")
 
 # tini is an init that reaps zombies, as on any real host. iproute2 creates network namespaces.
-packages=nodejs,npm,git,ca-certificates,tini,procps,iproute2
+# Node.js needs libatomic1.
+packages=libatomic1,git,ca-certificates,tini,procps,iproute2
 options=()
 case $1 in
   debian12) suite=bookworm ;;
@@ -25,7 +27,7 @@ case $1 in
   sid) suite=sid packages+=,vagrant ;;
   minimal)
     suite=trixie
-    packages=nodejs,npm,ca-certificates,qemu-system-x86,qemu-utils,vagrant,openssh-client
+    packages=libatomic1,ca-certificates,qemu-system-x86,qemu-utils,vagrant,openssh-client
     ;;
   debian13-vm)
     suite=trixie
@@ -53,3 +55,9 @@ TMPDIR=$tmp mmdebstrap --mode=root --variant=minbase --architectures=amd64 --inc
   fail 1 "creating the root file system failed; the last lines of $log are:" "$(tail -n 15 "$log")"
 # mmdebstrap removes the mirror settings, but halab needs them to install packages.
 cp "$tmp/apt.conf" "$root/etc/apt/apt.conf.d/90mirror"
+# The distributions' Node.js is too old.
+node=$(node -p process.execPath)
+cp "$node" "$root/usr/local/bin/"
+mkdir -p "$root/usr/local/lib/node_modules"
+cp -r "$(dirname "$node")/../lib/node_modules/npm" "$root/usr/local/lib/node_modules/"
+ln -s ../lib/node_modules/npm/bin/npm-cli.js "$root/usr/local/bin/npm"

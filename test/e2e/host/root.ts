@@ -30,7 +30,9 @@ const boxFile = 'halab-debian13.box';
  * @throws TestFailure with the output of make-root.sh.
  */
 export async function ensureRoot(cacheDir: string, distribution: string): Promise<string> {
-  const inputs = createHash('sha256').update(distribution).update(readFileSync(makeScript));
+  const inputs = createHash('sha256')
+    .update(distribution + process.version)
+    .update(readFileSync(makeScript));
   const root = join(cacheDir, `${distribution}-${inputs.digest('hex').slice(0, 12)}`);
   if (existsSync(root)) return root;
   mkdirSync(cacheDir, { recursive: true });

@@ -173,13 +173,6 @@ export async function buildHalab({ run, halab }: Shell) {
   await runRequiredStep("trust the host's certificates", async () => {
     await run('update-ca-certificates');
   });
-  await runRequiredStep("replace the distribution's Node.js if it is too old", async () => {
-    if (!(await run('node --version')).startsWith('v18.')) return 'not needed';
-    await run('npm install --prefix /opt/node --no-audit --no-fund node@24', {
-      timeoutSeconds: 10 * MINUTE_SECONDS,
-    });
-    return run('ln -s /opt/node/node_modules/node/bin/node /usr/local/bin/node');
-  });
   await runRequiredStep('identify the system', async () => {
     const output = await run(
       '. /etc/os-release; echo "$PRETTY_NAME $(cat /etc/debian_version), Node $(node --version), npm $(npm --version), PID 1 is $(cat /proc/1/comm)"',

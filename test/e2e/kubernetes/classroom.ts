@@ -2,7 +2,7 @@
 //
 //   halab image build virtual-ip
 //   deploy/build-image.sh /var/tmp/halab.tar virtual-ip
-//   node --import tsx test/e2e/kubernetes/classroom.ts /var/tmp/halab.tar [--keep]
+//   node test/e2e/kubernetes/classroom.ts /var/tmp/halab.tar [--keep]
 //
 // The script creates the cluster with cluster.sh, and removes it afterwards. With --keep, it uses a
 // cluster that exists and leaves it running. Set WEB_SCREENSHOT_DIR to save screenshots.
@@ -237,7 +237,7 @@ const { positionals, values } = parseArgs({
 const [image] = positionals;
 if (values.inside) await testClassroom();
 else if (image === undefined && !values.keep) {
-  console.error('Usage: node --import tsx test/e2e/kubernetes/classroom.ts IMAGE.tar | --keep');
+  console.error('Usage: node test/e2e/kubernetes/classroom.ts IMAGE.tar | --keep');
   process.exitCode = 2;
 } else {
   const run = $({ stdio: 'inherit' });

@@ -124,7 +124,7 @@ export async function startHost({ workDir, cacheDir, homes, logFile }: HostOptio
   rmSync(logFile, { force: true });
   const sandbox = { pid, environment, logFile };
   const { run } = createShell(sandbox);
-  await runRequiredStep('install Node 24 and halab, and write the disk image', async () => {
+  await runRequiredStep('install halab and write the disk image', async () => {
     await run(`${scriptsDir}/prepare.sh ${vmDir} ${TIMEOUT_SCALE}`, {
       timeoutSeconds: 20 * MINUTE_SECONDS,
     });

@@ -9,8 +9,6 @@ home=/home/student
 
 install_halab() {
   update-ca-certificates
-  npm install --prefix /opt/node --no-audit --no-fund node@24
-  ln -s /opt/node/node_modules/node/bin/node /usr/local/bin/node
   npm ci --no-audit --no-fund
   npm run build
   npm install --global --prefix /usr/local --offline "./$(npm pack --ignore-scripts --silent)"

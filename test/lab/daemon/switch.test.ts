@@ -19,7 +19,7 @@ class FakeNic {
     this.path = path;
     this.server = createServer((socket) => {
       this.client = socket;
-      socket.on('data', (chunk) => {
+      socket.on('data', (chunk: Buffer) => {
         this.received = Buffer.concat([this.received, chunk]);
       });
       socket.on('error', () => {});
@@ -34,7 +34,7 @@ class FakeNic {
   /** Returns the payloads of all received frames. */
   getPayloads(): string[] {
     const payloads: string[] = [];
-    for (let offset = 0; offset < this.received.length; ) {
+    for (let offset = 0; offset < this.received.length;) {
       const length = this.received.readUInt32BE(offset);
       payloads.push(this.received.toString('latin1', offset + 4 + 14, offset + 4 + length));
       offset += 4 + length;

@@ -211,20 +211,6 @@ describe('memory and disk space', () => {
   });
 });
 
-test.each([
-  ['20.9.0', 'too-old'],
-  ['20.18.3', 'too-old'],
-  ['20.19.0', 'ok'],
-  ['21.7.3', 'too-old'],
-  ['22.12.0', 'too-old'],
-  ['22.13.0', 'ok'],
-  ['23.11.0', 'too-old'],
-  ['24.0.0', 'ok'],
-])('rates Node.js %s as %s', async (nodeVersion, status) => {
-  const { node } = await getResults(overrideRecording(complete, {}, { nodeVersion }));
-  expect(node?.status).toBe(status);
-});
-
 test('suggests commands for the lab that was checked', async () => {
   const lowMemory = overrideRecording(complete, {}, { memoryAvailableMib: 2100 });
   const { memory } = await getResults(lowMemory, { labName: 'classic' });

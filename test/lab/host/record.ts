@@ -1,7 +1,7 @@
 /**
  * Records the facts and command results that doctor sees on this host, for use in tests:
  *
- *     node --import tsx test/lab/host/record.ts NAME [ROOT]
+ *     node test/lab/host/record.ts NAME [ROOT]
  *
  * With ROOT, the commands run as root inside that root file system (built with mmdebstrap, for
  * example). This records a bare distribution without uninstalling anything from the host.

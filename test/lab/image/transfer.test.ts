@@ -260,7 +260,6 @@ describe('a damaged image file', () => {
 
 // See also the corpus in test/lab/transfer/hostile-files.test.ts.
 describe('a hostile image file', () => {
-  // The tar library holds all data after the end of an archive in memory.
   it('is rejected at the end of the archive, before the data after it is read', () =>
     expectRejected(pack(index, endOfArchive, Buffer.alloc(8 * MIB)), 'incomplete'));
 

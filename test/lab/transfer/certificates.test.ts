@@ -41,9 +41,9 @@ describe.each([false, true])('a download (through a proxy: %s)', (usesProxy) => 
   // The "default" store includes NODE_EXTRA_CA_CERTS.
   it.each(['system', 'default'])('trusts the %s store of certificates', async (store) => {
     const { options, pem } = await startServer(usesProxy);
-    const original = Reflect.get(tls, 'getCACertificates');
-    Object.assign(tls, { getCACertificates: (type: string) => (type === store ? [pem] : []) });
-    onTestFinished(() => void Object.assign(tls, { getCACertificates: original }));
+    const spy = vi.spyOn(tls, 'getCACertificates');
+    spy.mockImplementation((type) => (type === store ? [pem] : []));
+    onTestFinished(() => spy.mockRestore());
     await downloadFile(options);
     expect(readFileSync(options.file, 'utf8')).toBe('content');
   });

@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { type HeaderData, Pax } from 'tar';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { getBoxByHash } from '../../../src/lab/box/box.ts';
@@ -67,7 +67,9 @@ async function expectRefused(importFile: Import, content: Buffer, reason: string
   const source = writeSource(content);
   const before = describeFiles();
   const error = await importFile(source, () => {}).catch((thrown: unknown) => thrown);
-  const mayBeInnocent = /truncated|lacks|does not start with|twice|are free/.test(reason);
+  const mayBeInnocent = /truncated|lacks|does not start with|not a tar archive|are free/.test(
+    reason,
+  );
   expect(error).toBeInstanceOf(HalabError);
   expect(error).toMatchObject({
     reason: expect.stringContaining(reason),
@@ -95,26 +97,44 @@ const hostileDisks: HostileFile[] = [
   ],
 ];
 
-/** Lists entries that take the place of the regular file `name`, whose content is "kernel". */
-function listHostileEntries(name: string): (readonly [string, () => Buffer])[] {
+const ambiguous = 'has an ambiguous header';
+const encodePax = (record: string): Buffer =>
+  encodeEntry('PaxHeader', `${record.length + 4} ${record}\n`, { type: 'ExtendedHeader' });
+
+/**
+ * Lists entries that take the place of the regular file `name`, whose content is "kernel".
+ * @param unexpected The reason that halab gives for a well-formed entry that it does not expect.
+ */
+function listHostileEntries(name: string, unexpected: string): HostileFile[] {
   const encode = (header: HeaderData) => encodeEntry(name, 'kernel', header);
-  return [
+  const prependPax = (pax: Pax) => Buffer.concat([pax.encode(), encode({})]);
+  const specialFiles: [string, () => HeaderData][] = [
+    ['a symlink', () => ({ type: 'SymbolicLink', linkpath: getCanaryDir() })],
+    ['a hard link', () => ({ type: 'Link', linkpath: getSecretFile() })],
+    ['a FIFO', () => ({ type: 'FIFO' })],
+    ['a block device', () => ({ type: 'BlockDevice', devmaj: 8 })],
+    ['a character device', () => ({ type: 'CharacterDevice', devmaj: 1, devmin: 1 })],
+  ];
+  const wellFormed: [string, () => Buffer][] = [
     ['a path outside the directory', () => encodeEntry('../../../canary/secret', 'kernel')],
     ['a known name in another directory', () => encodeEntry(`../${name}`, 'kernel')],
     ['an absolute path', () => encodeEntry(getSecretFile(), 'kernel')],
-    [
-      'a path in a pax header',
-      () => Buffer.concat([new Pax({ path: getSecretFile() }).encode(), encode({})]),
-    ],
+    ['a path in a pax header', () => prependPax(new Pax({ path: getSecretFile() }))],
     ['terminal escapes in a path', () => encodeEntry('\x1b]0;title\x07\x9b2J\nname', 'kernel')],
-    ['a symlink', () => encode({ type: 'SymbolicLink', linkpath: getCanaryDir() })],
-    ['a hard link', () => encode({ type: 'Link', linkpath: getSecretFile() })],
     ['a directory', () => encodeEntry(name, '', { type: 'Directory' })],
-    ['a FIFO', () => encode({ type: 'FIFO' })],
-    ['a block device', () => encode({ type: 'BlockDevice', devmaj: 8 })],
-    ['a character device', () => encode({ type: 'CharacterDevice', devmaj: 1, devmin: 1 })],
     ['a duplicate file', () => Buffer.concat([encode({}), encode({})])],
     ['a Vagrantfile', () => encodeEntry('Vagrantfile', `File.delete('${getSecretFile()}')`)],
+  ];
+  return [
+    ...wellFormed.map(([what, create]): HostileFile => [what, create, unexpected]),
+    ...specialFiles.flatMap(([what, getHeader]): HostileFile[] => [
+      [what, () => encodeEntry(name, '', getHeader()), unexpected],
+      [`${what} with content`, () => encode(getHeader()), ambiguous],
+    ]),
+    ['a sparse file', () => encode({ type: 'SparseFile' }), 'not a regular file'],
+    ['an entry of an unknown type', () => patchHeader(encode({}), 156, 'Z'), 'not a regular file'],
+    ['a size in a pax header', () => prependPax(new Pax({ size: 6 })), 'overrides the size'],
+    ['a size in a global pax header', () => prependPax(new Pax({ size: 0 }, true)), ambiguous],
   ];
 }
 
@@ -128,17 +148,16 @@ describe('a box file', () => {
   }
   const kernel = encodeEntry('vmlinuz', 'kernel');
 
-  /** halab's tar library reads the size "+2000" as 1,024 bytes, but Vagrant's bsdtar reads 0. */
+  /** A lenient parser reads the size "+2000" as 1,024 bytes, but Vagrant's bsdtar reads 0. */
   function hideVagrantfile(): Buffer {
     const hidden = encodeEntry('Vagrantfile', 'abort');
     const { vmlinuz: _, ...others } = createBoxFiles({ files: { vmlinuz: hidden } });
     return encodeBox(others, patchHeader(encodeEntry('vmlinuz', hidden), 124, '+0000002000\0'));
   }
-  const encodePax = (record: string): Buffer =>
-    encodeEntry('PaxHeader', `${record.length + 4} ${record}\n`, { type: 'ExtendedHeader' });
 
   const metadata = 'metadata.json is invalid';
   const manifest = 'manifest.json is invalid';
+  const extraData = 'data after its end';
   const header = 'accepts only unchanged boxes from "halab box export"';
   const corpus: HostileFile[] = [
     ['a directory as its provider', () => withMetadata({ provider: getCanaryDir() }), metadata],
@@ -176,35 +195,35 @@ describe('a box file', () => {
         reason,
       ],
     ),
-    ...listHostileEntries('vmlinuz').map(
-      ([what, create]): HostileFile => [what, () => replaceKernel(create()), 'unexpected entry'],
+    ...listHostileEntries('vmlinuz', 'unexpected entry').map(
+      ([what, create, reason]): HostileFile => [what, () => replaceKernel(create()), reason],
     ),
-    ['a Vagrantfile that only bsdtar sees', hideVagrantfile, header],
+    ['a Vagrantfile that only bsdtar sees', hideVagrantfile, ambiguous],
     [
       'a pax header that renames a file only for bsdtar',
       () => replaceKernel(encodePax('GNU.sparse.name=Vagrantfile'), kernel),
+      ambiguous,
+    ],
+    [
+      'a pax header that resizes a file only for bsdtar',
+      () => replaceKernel(encodePax('SCHILY.realsize=99999999999'), kernel),
       header,
     ],
     [
-      'a directory prefix that only bsdtar sees',
+      'a directory prefix after an unknown ustar version',
       () => replaceKernel(patchHeader(patchHeader(kernel, 263, 'xx'), 345, 'include')),
-      header,
+      'unexpected entry',
     ],
+    ['an entry after a block of zeros', () => replaceKernel(Buffer.alloc(512), kernel), extraData],
     [
-      'a pax header that overrides a size',
-      () => replaceKernel(new Pax({ size: 0 }, true).encode(), kernel),
-      'overrides the size',
+      'an entry in place of its last block of zeros',
+      () => Buffer.concat([createBox().subarray(0, -512), encodeEntry('Vagrantfile', '')]),
+      extraData,
     ],
-    ['an entry after a block of zeros', () => replaceKernel(Buffer.alloc(512), kernel), header],
     [
       'a setuid file',
       () => replaceKernel(encodeEntry('vmlinuz', 'kernel', { mode: 0o4755 })),
       header,
-    ],
-    [
-      'a sparse file',
-      () => replaceKernel(encodeEntry('vmlinuz', 'kernel', { type: 'SparseFile' })),
-      'not a regular file',
     ],
     [
       'compression that could hide any size',
@@ -216,7 +235,7 @@ describe('a box file', () => {
       () => replaceKernel(encodeEntry('vmlinuz', 'kernel', { size: 7 * 1024 * MIB })),
       'truncated',
     ],
-    ['a second archive', () => Buffer.concat([createBox(), createBox()]), 'data after its end'],
+    ['a second archive', () => Buffer.concat([createBox(), createBox()]), extraData],
   ];
 
   it('is imported if the test does not alter it', async () => {
@@ -291,13 +310,18 @@ describe('an image file', () => {
       () => packAfterValid(createSmallImage('two', { ram: createQcow2('', 2 * MIB) })),
       'wrong size',
     ],
-    ...listHostileEntries(kernel.sha256).map(
-      ([what, create]): HostileFile => [what, () => replaceKernel(create()), unlisted],
+    ...listHostileEntries(kernel.sha256, unlisted).map(
+      ([what, create, reason]): HostileFile => [what, () => replaceKernel(create()), reason],
     ),
     ['a second index', () => replaceKernel(index), unlisted],
     ['an oversized file', () => replaceKernel(encodeEntry(kernel.sha256, 'kernel 2')), unlisted],
     ['a file of 4 PiB', withManifest({ kernel: { ...kernel, bytes: 2 ** 52 } }), 'are free'],
-    ['two layers of compression', () => gzipSync(pack(index, ...files)), 'compressed twice'],
+    ['two layers of compression', () => gzipSync(pack(index, ...files)), 'not a tar archive'],
+    [
+      'zstd data inside the gzip data',
+      () => gzipSync(zstdCompressSync(Buffer.concat([index, ...files, endOfArchive]))),
+      'not a tar archive',
+    ],
     [
       'an oversized index',
       () => pack(encodeEntry('images.json', ' '.repeat(5 * MIB)), ...files),

@@ -40,14 +40,7 @@ const promptNext = <T>(choices: readonly Choice<T>[], defaultChoice: T | undefin
   choose({ message: 'What next?', choices, default: defaultChoice });
 
 type TaskChoice =
-  | 'check'
-  | 'hint'
-  | 'solution'
-  | 'read'
-  | 'end'
-  | 'walk-through'
-  | 'flavour'
-  | CommonChoice;
+  'check' | 'hint' | 'solution' | 'read' | 'end' | 'walk-through' | 'flavour' | CommonChoice;
 
 /** The entries of the task menu that only some tasks have. */
 export const extraTaskChoices = {

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { posix } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { Parser, type ReadEntry } from 'tar';
+import { entriesSync } from 'tar';
 import xz from 'xz-decompress';
 
 // Converts Debian packages into an initramfs. Nothing is unpacked on the host, so file ownership
@@ -21,7 +21,7 @@ export const decompressXz = (data: Buffer): Promise<Buffer> =>
 
 /** Returns the tar archive with a package's files. A package is an ar archive (deb(5)). */
 async function readDataTar(deb: Buffer): Promise<Buffer> {
-  for (let offset = '!<arch>\n'.length; offset < deb.length; ) {
+  for (let offset = '!<arch>\n'.length; offset < deb.length;) {
     const header = deb.toString('latin1', offset, offset + 60);
     const size = Number(header.slice(48, 58));
     const member = deb.subarray(offset + 60, offset + 60 + size);
@@ -34,25 +34,14 @@ async function readDataTar(deb: Buffer): Promise<Buffer> {
 
 /** Lists the files of a verified package. Hard links become symbolic links. */
 export async function readPackageFiles(deb: Buffer): Promise<GuestFile[]> {
-  const files: GuestFile[] = [];
-  const onReadEntry = (entry: ReadEntry): void => {
-    const { S_IFDIR, S_IFLNK, S_IFREG } = constants;
+  const { S_IFDIR, S_IFLNK, S_IFREG } = constants;
+  return Array.from(entriesSync(await readDataTar(deb), { strict: true }), (entry) => {
     const { type, linkpath = '', mode = 0 } = entry;
     const typeBits = type === 'Directory' ? S_IFDIR : linkpath === '' ? S_IFREG : S_IFLNK;
-    const chunks: Buffer[] = [
-      Buffer.from(type === 'Link' ? posix.resolve('/', linkpath) : linkpath),
-    ];
+    const target = Buffer.from(type === 'Link' ? posix.resolve('/', linkpath) : linkpath);
     const path = posix.resolve('/', entry.path).slice(1) || '.';
-    entry.on('end', () =>
-      files.push({ path, mode: typeBits | mode, content: Buffer.concat(chunks) }),
-    );
-    entry.on('data', (chunk) => chunks.push(chunk));
-  };
-  const tar = await readDataTar(deb);
-  await new Promise((resolve, reject) => {
-    new Parser({ strict: true, onReadEntry }).on('end', resolve).on('error', reject).end(tar);
+    return { path, mode: typeBits | mode, content: Buffer.concat([target, ...entry.body]) };
   });
-  return files;
 }
 
 /**

@@ -8,7 +8,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join, posix } from 'node:path';
-import { create } from 'tar';
+import { create, type EntryData } from 'tar';
 import type { Emit } from '../../../util/events.ts';
 import { assertFreeSpace } from '../../../util/free-space.ts';
 import { runLocally } from '../../../util/local-runner.ts';
@@ -20,7 +20,7 @@ import { readHostFacts } from '../../host/facts.ts';
 import { buildQemuCommand } from '../../qemu/command.ts';
 import { detectQemuFeatures, type QemuFeatures } from '../../qemu/features.ts';
 import type { Accelerator } from '../../state/accelerator.ts';
-import { readTarFile } from '../../transfer/read-tar.ts';
+import { type EntrySink, readTarFile } from '../../transfer/read-tar.ts';
 import { getAddonDir } from '../addons.ts';
 import { type Box, listBoxInputs } from '../box.ts';
 import { REQUIRED_MIB } from '../build-location.ts';
@@ -174,7 +174,7 @@ function listOwnFiles(
 async function writeDisks(packages: readonly DebianPackage[], workDir: string): Promise<void> {
   mkdirSync(join(workDir, 'output'));
   await create(
-    { cwd: getCacheDir(), file: join(workDir, disks[0]), portable: true },
+    { cwd: getCacheDir(), file: join(workDir, disks[0]), portable: true, strict: true },
     packages.map(getCacheName),
   );
   for (const name of disks) {
@@ -219,14 +219,8 @@ async function runVm(
 
 async function extractResults({ workDir, signal }: BuildContext): Promise<void> {
   rmSync(join(workDir, 'scratch'));
-  await readTarFile(
-    join(workDir, 'results.tar'),
-    {
-      onEntry: (entry) =>
-        entry.on('data', (chunk) =>
-          appendFileSync(join(workDir, 'output', posix.basename(entry.path)), chunk),
-        ),
-    },
-    { signal },
-  );
+  const onEntry = ({ path }: EntryData): EntrySink => ({
+    onData: (chunk) => appendFileSync(join(workDir, 'output', posix.basename(path)), chunk),
+  });
+  await readTarFile(join(workDir, 'results.tar'), { onEntry }, { signal });
 }

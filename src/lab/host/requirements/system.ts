@@ -8,28 +8,8 @@ import {
   sumMemoryMiB,
   type Topology,
 } from '../../state/topology.ts';
-import { createManualFix, type DoctorResult } from '../doctor-result.ts';
-import { isVersionAtLeast, type RequirementCheck } from '../requirement.ts';
-
-/** Returns true if a Node.js version matches `engines` in package.json. */
-function isSupportedNode(version: string): boolean {
-  const major = Number.parseInt(version, 10);
-  if (major === 20) return isVersionAtLeast(version, '20.19');
-  if (major === 22) return isVersionAtLeast(version, '22.13');
-  return major >= 24;
-}
-
-export const checkNode: RequirementCheck = ({ facts }) => {
-  const isMet = isSupportedNode(facts.nodeVersion);
-  return {
-    id: 'node',
-    title: 'Node.js',
-    status: isMet ? 'ok' : 'too-old',
-    found: `Node.js ${facts.nodeVersion}`,
-    needed: 'Node.js 20.19 or a later 20.x, 22.13 or a later 22.x, or 24 or newer',
-    fix: isMet ? null : createManualFix('Install a newer Node.js: https://nodejs.org/en/download'),
-  };
-};
+import type { DoctorResult } from '../doctor-result.ts';
+import type { RequirementCheck } from '../requirement.ts';
 
 /** Memory that the hypervisor uses per VM in addition to the guest's memory. */
 const VM_OVERHEAD_MIB = 160;

@@ -13,6 +13,9 @@ const SIGNAL_DELIVERY_MS = 20;
 const MAX_LINE_CHARS = 64 * 1024;
 const MAX_STREAMED_STDERR_CHARS = 1024 * 1024;
 
+/** execa accepts only a timeout that is a 32-bit integer. */
+const toTimerMs = (durationMs: number): number => Math.min(Math.ceil(durationMs), 2 ** 31 - 1);
+
 /**
  * Runs a command on the host in an English locale, so that its output can be parsed. A non-zero
  * exit code, a timeout and a missing executable are reported in the result, not thrown.
@@ -32,8 +35,7 @@ export const runLocally: Runner = async (command, options = {}) => {
     ...(options.input === undefined ? {} : { input: options.input }),
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     env: { ...(terminal ? {} : englishLocaleEnv), ...options.env },
-    // execa rejects fractions of a millisecond.
-    ...(timeoutMs === undefined ? {} : { timeout: Math.ceil(scaleTimeout(timeoutMs)) }),
+    ...(timeoutMs === undefined ? {} : { timeout: toTimerMs(scaleTimeout(timeoutMs)) }),
     ...(options.signal === undefined ? {} : { cancelSignal: options.signal }),
     forceKillAfterDelay: 2000,
   });

@@ -144,7 +144,7 @@ async function runCommands(tarball: string) {
   assert.match(await runAsUser('halab help boxes'), /halab box export/);
   assert.ok(existsSync(join(prefix, 'share/man/man1/halab.1')));
   // Exit code 3 means that the host lacks a requirement, which is not a problem of the package.
-  assert.match(await runAsUser('halab doctor || [ $? -eq 3 ]'), /Node\.js/);
+  assert.match(await runAsUser('halab doctor || [ $? -eq 3 ]'), /Operating system/);
   reportOk('the commands work from a read-only installation');
   const cloneHash = (await $({ quiet: true })`${join(root, 'vagrant/box/build.sh')} --print-hash`)
     .stdout;

@@ -3,7 +3,7 @@ import { afterAll, vi } from 'vitest';
 
 // Gives each test file that mocks modules fresh copies of halab's modules, and no mocks of earlier
 // files. Vitest's option `isolate` would start a process per file, which must load and compile all
-// npm packages again. Vitest 4 has no public function that removes all module mocks.
+// npm packages again. Vitest has no public function that removes all module mocks.
 
 const { __vitest_mocker__: mocker, __vitest_worker__: worker } = globalThis as unknown as {
   __vitest_mocker__: { reset(): void };

@@ -49,3 +49,7 @@ it('returns when it is aborted although another process holds the output open', 
   const options = { signal: controller.signal, onLine: () => controller.abort() };
   expect((await runLocally(holdPipes, options)).exitCode).toBeNull();
 });
+
+it('accepts a timeout that is longer than any timer', async () => {
+  expect(await runLocally(['true'], { timeoutMs: 3e9 })).toMatchObject({ exitCode: 0 });
+});

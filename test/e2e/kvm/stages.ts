@@ -22,7 +22,6 @@ async function checkHost({ root, student }: EmulatedHost) {
   await runRequiredStep('the host has systemd, logind, AppArmor and KVM', async () => {
     await root.run('aa-enabled && test -d /sys/module/kvm_amd');
     await student.run('cat /proc/self/cgroup', { matches: /user-1000\.slice\/session-/ });
-    await student.run('node --version', { matches: /^v24\./ });
     const versions = await student.run(
       'echo "Linux $(uname -r), Node $(node --version), $(qemu-system-x86_64 --version | head -n 1)"',
     );

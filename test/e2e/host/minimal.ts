@@ -28,7 +28,13 @@ export async function runOnMinimalHost(sandbox: Sandbox) {
   const student = createShell(sandbox, {
     wrapper: [
       ...['chroot', '--userspec=student:student', '/mnt'],
-      ...['env', `--chdir=${home}/halab`, `HOME=${home}`, 'USER=student', 'PATH=/usr/bin'],
+      ...[
+        'env',
+        `--chdir=${home}/halab`,
+        `HOME=${home}`,
+        'USER=student',
+        'PATH=/usr/local/bin:/usr/bin',
+      ],
     ],
   });
   await runRequiredStep('the user has no user namespaces, apt, mmdebstrap or sudo', async () => {

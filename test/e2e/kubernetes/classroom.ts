@@ -6,6 +6,7 @@
 //
 // The script creates the cluster with cluster.sh, and removes it afterwards. With --keep, it uses a
 // cluster that exists and leaves it running. Set WEB_SCREENSHOT_DIR to save screenshots.
+// It needs Chromium, and the programs that the header of cluster.sh lists.
 
 import assert from 'node:assert/strict';
 import { join as joinPath } from 'node:path';

@@ -122,20 +122,17 @@ async function attackFromPod(attacker: Learner, victim: Learner): Promise<void> 
 
 async function passDrill(board: Page, { name, page }: Learner): Promise<void> {
   const lesson = (await loadSeatCourse('pacemaker')).lessons.find(({ id }) => id === 'virtual-ip');
-  assert.ok(lesson);
-  for (const [index, task] of lesson.tasks.entries()) {
-    // The address starts on node1, so that node is "active" before its standby and "idle" after it.
-    const steps = task.solution.crmsh.map(({ run }) => ({ on: ['node1'], run }));
-    await typeSolution(page, steps);
-    await waitForRow(board, name, index + 1 < lesson.tasks.length ? `${index + 2}/` : 'Drills');
-  }
+  const [task] = lesson?.tasks ?? [];
+  assert.ok(task);
+  await typeSolution(page, task.solution.crmsh);
+  await waitForRow(board, name, 'Drills');
   const responded = page.waitForResponse('**/api/actions/drill');
-  const drillIndex = lesson.drills.findIndex(({ id }) => id === 'power-cut');
-  await getButton(page, 'Run the drill').nth(drillIndex).click();
+  await page.locator('.drill.current').getByRole('button', { name: 'Run the drill' }).click();
   const { result, error } = await (await responded).json();
   await takeScreenshot(page, 'kubernetes-drill');
   assert.equal(result?.passed, true, JSON.stringify(result ?? error));
   assert.equal(result.drill, 'power-cut');
+  await waitForRow(board, name, /2\/\d/);
 }
 
 async function testFaults(board: Page, onNode1: Learner, onNode2: Learner): Promise<void> {
@@ -207,12 +204,15 @@ async function testClassroom(): Promise<void> {
     await step('a seat reaches neither the API nor another seat', () =>
       attackFromPod(onNode1, onNode2),
     );
-    await step('a learner solves a lesson and passes its failover drill', async () => {
-      // Two emulated labs saturate two cores, and a resource agent then misses its timeout.
-      await suspendSeat(board, onNode2);
-      await passDrill(board, onNode1);
-      await resumeSeat(onNode2);
-    });
+    await step(
+      'a learner solves a task and passes the failover drill that follows it',
+      async () => {
+        // Two emulated labs saturate two cores, and a resource agent then misses its timeout.
+        await suspendSeat(board, onNode2);
+        await passDrill(board, onNode1);
+        await resumeSeat(onNode2);
+      },
+    );
     await testFaults(board, onNode1, onNode2);
     assert.deepEqual(pageErrors, []);
   } catch (error) {

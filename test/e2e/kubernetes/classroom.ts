@@ -122,17 +122,23 @@ async function attackFromPod(attacker: Learner, victim: Learner): Promise<void> 
 
 async function passDrill(board: Page, { name, page }: Learner): Promise<void> {
   const lesson = (await loadSeatCourse('pacemaker')).lessons.find(({ id }) => id === 'virtual-ip');
-  const [task] = lesson?.tasks ?? [];
-  assert.ok(task);
-  await typeSolution(page, task.solution.crmsh);
-  await waitForRow(board, name, 'Drills');
+  assert.ok(lesson);
+  for (const [index, task] of lesson.tasks.entries()) {
+    // The address starts on node1, so that node is "active" before its standby and "idle" after it.
+    const steps = task.solution.crmsh.map(({ run }) => ({ on: ['node1'], run }));
+    await typeSolution(page, steps);
+    // A drill that follows this task would move the address, so it runs after the last task.
+    if (lesson.drills.some(({ follows }) => follows === task.id))
+      await getButton(page, 'Run it later').click();
+    await waitForRow(board, name, index + 1 < lesson.tasks.length ? `${index + 2}/` : 'Drills');
+  }
   const responded = page.waitForResponse('**/api/actions/drill');
-  await page.locator('.drill.current').getByRole('button', { name: 'Run the drill' }).click();
+  const drillIndex = lesson.drills.findIndex(({ id }) => id === 'power-cut');
+  await getButton(page, 'Run the drill').nth(drillIndex).click();
   const { result, error } = await (await responded).json();
   await takeScreenshot(page, 'kubernetes-drill');
   assert.equal(result?.passed, true, JSON.stringify(result ?? error));
   assert.equal(result.drill, 'power-cut');
-  await waitForRow(board, name, /2\/\d/);
 }
 
 async function testFaults(board: Page, onNode1: Learner, onNode2: Learner): Promise<void> {
@@ -204,15 +210,12 @@ async function testClassroom(): Promise<void> {
     await step('a seat reaches neither the API nor another seat', () =>
       attackFromPod(onNode1, onNode2),
     );
-    await step(
-      'a learner solves a task and passes the failover drill that follows it',
-      async () => {
-        // Two emulated labs saturate two cores, and a resource agent then misses its timeout.
-        await suspendSeat(board, onNode2);
-        await passDrill(board, onNode1);
-        await resumeSeat(onNode2);
-      },
-    );
+    await step('a learner solves a lesson and passes its failover drill', async () => {
+      // Two emulated labs saturate two cores, and a resource agent then misses its timeout.
+      await suspendSeat(board, onNode2);
+      await passDrill(board, onNode1);
+      await resumeSeat(onNode2);
+    });
     await testFaults(board, onNode1, onNode2);
     assert.deepEqual(pageErrors, []);
   } catch (error) {

@@ -406,5 +406,6 @@ mistakes:
         run: |
           chmod 600 /var/www/html/index.html
           chown root /var/log/cluster-events.log
-          cibadmin --query --xpath "//rsc_location[@node='node3']" | sed s/INFINITY/1000/ | cibadmin --modify --scope constraints --xml-pipe
+          cibadmin --query --xpath "//rsc_location[@node='node3']" | sed 's/"-INFINITY"/"-1000"/' |
+              cibadmin --modify --scope constraints --xml-pipe
           sync

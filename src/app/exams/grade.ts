@@ -175,7 +175,10 @@ function summarizeVerdicts(
 ): CriterionResult {
   const worst = findWorst(verdicts);
   if (worst === undefined) return PASSED;
-  const evidence = `${occasion}: ${stripControlChars(worst.evidence)}`;
+  // The output of a command, unlike other evidence, need not say what was required.
+  const isCommand = isFailed(worst) && worst.expected.code === 'command.expected';
+  const subject = isCommand ? `The check "${worst.expectation}" failed. ` : '';
+  const evidence = `${occasion}: ${stripControlChars(subject + worst.evidence)}`;
   const isExcused = isUnknown(worst) && overload !== null;
   return { status: worst.status, evidence: isExcused ? `${evidence} ${overload}` : evidence };
 }

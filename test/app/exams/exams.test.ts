@@ -291,6 +291,13 @@ describe('grading the cluster', () => {
     ]);
   });
 
+  it('names the requirement of a command that has failed', async () => {
+    await start();
+    failing.push('test-name');
+    const [criterion] = (await gradeFirstPart()) ?? [];
+    expect(criterion?.explanation).toMatch(/^After the reboot: The check "Named" failed. On /);
+  });
+
   it('gives no points for a service that only one node can run', async () => {
     await start();
     memory.beforeCall = () => {

@@ -41,8 +41,9 @@ objectives:
           - command:
               description: corosync.conf has the cluster name {{cluster}} and the token timeout {{token}}
               on: nodes
-              run: grep -cE '^\s*(cluster_name:\s*{{cluster}}|token:\s*{{token}})\s*$' /etc/corosync/corosync.conf
-              matches: ^2$
+              run: |
+                [ "$(grep -cE '^\s*(cluster_name:\s*{{cluster}}|token:\s*{{token}})\s*$' /etc/corosync/corosync.conf)" = 2 ] ||
+                    { echo "cluster_name or token is missing, repeated or has another value."; exit 1; }
   - title: Configure fencing
     lesson: fencing
     text: |
@@ -103,7 +104,9 @@ objectives:
           - command:
               description: The group {{group}} contains the address and Apache
               on: node1
-              run: cibadmin --query --xpath "//group[@id='{{group}}'][primitive[@type='IPaddr2']][primitive[@type='apache']]"
+              run: |
+                {{run find-in-cib.sh}} "//group[@id='{{group}}'][primitive[@type='IPaddr2']][primitive[@type='apache']]" \
+                    "No group with this name contains both resources."
       - id: page
         description: A client gets the page, also after the loss of either node.
         points: 12

@@ -44,8 +44,9 @@ objectives:
           - command:
               description: corosync.conf has the cluster name {{cluster}} and the token timeout 5000
               on: nodes
-              run: grep -cE '^\s*(cluster_name:\s*{{cluster}}|token:\s*5000)\s*$' /etc/corosync/corosync.conf
-              matches: ^2$
+              run: |
+                [ "$(grep -cE '^\s*(cluster_name:\s*{{cluster}}|token:\s*5000)\s*$' /etc/corosync/corosync.conf)" = 2 ] ||
+                    { echo "cluster_name or token is missing, repeated or has another value."; exit 1; }
   - title: Add a quorum device
     lesson: quorum
     text: |
@@ -80,12 +81,16 @@ objectives:
           - command:
               description: priority-fencing-delay is {{delay}} seconds
               on: node1
-              run: crm_attribute --query --quiet --name priority-fencing-delay
+              run: |
+                {{run find-in-cib.sh}} "//crm_config//nvpair[@name='priority-fencing-delay']" "The property is not set." &&
+                    crm_attribute --query --quiet --name priority-fencing-delay
               matches: ^{{delay}}(s|sec)?$
           - command:
               description: Resources have a priority above 0
               on: node1
-              run: cibadmin --query --xpath "//meta_attributes[not(parent::*[@class='stonith'])]/nvpair[@name='priority'][@value > 0]"
+              run: |
+                {{run find-in-cib.sh}} "//meta_attributes[not(parent::*[@class='stonith'])]/nvpair[@name='priority'][@value > 0]" \
+                    "Neither a resource nor the defaults set such a priority."
   - title: Replicate a disk
     lesson: drbd
     text: |
@@ -101,8 +106,9 @@ objectives:
           - command:
               description: The resource {{volume}} uses port {{port}}
               on: nodes
-              run: drbdadm dump {{volume}} | grep -cE ':{{port}};'
-              matches: ^2$
+              run: |
+                [ "$(drbdadm dump {{volume}} | grep -cE ':{{port}};')" = 2 ] ||
+                    { echo "The resource does not have two addresses with this port."; exit 1; }
           - command:
               description: DRBD uses protocol C
               on: nodes
@@ -199,7 +205,9 @@ objectives:
           - command:
               description: nfs_shared_infodir is below {{directory}}
               on: node1
-              run: cibadmin --query --xpath "//nvpair[@name='nfs_shared_infodir'][starts-with(@value, '{{directory}}/')]"
+              run: |
+                {{run find-in-cib.sh}} "//nvpair[@name='nfs_shared_infodir'][starts-with(@value, '{{directory}}/')]" \
+                    "The parameter is not set, or names another directory."
       - id: nfs-order
         description: The export starts after the file system and before the address.
         points: 6

@@ -74,7 +74,9 @@ objectives:
           - command:
               description: An alert has the required recipient
               on: node3
-              run: cibadmin --query --xpath "//alert/recipient[@value='/var/log/cluster-events.log']"
+              run: |
+                {{run pacemaker/find-in-cib.sh}} "//alert/recipient[@value='/var/log/cluster-events.log']" \
+                    "No alert has the recipient /var/log/cluster-events.log."
           - command:
               description: The alert agent has written to the file, and still can
               on: nodes
@@ -256,9 +258,9 @@ objectives:
               run: |
                 node={{preferred}} score="@score > 0 or @score='INFINITY' or @score='+INFINITY'"
                 web="//primitive[@type='apache' or .//nvpair/@value='{{address}}']/ancestor-or-self::*/@id"
-                cibadmin --query --xpath "//rsc_location[(@rsc | .//resource_ref/@id) = $web]/descendant-or-self::*[$score]
-                    [@node='$node' or expression[@attribute='#uname' and @operation='eq']/@value='$node']" 2> /dev/null ||
-                    { echo "No location constraint gives the web server a positive score on $node."; exit 1; }
+                {{run pacemaker/find-in-cib.sh}} "//rsc_location[(@rsc | .//resource_ref/@id) = $web]/descendant-or-self::*[$score]
+                    [@node='$node' or expression[@attribute='#uname' and @operation='eq']/@value='$node']" \
+                    "No location constraint gives the web server a positive score on $node."
       - id: banned
         description: The web server can never run on node3.
         points: 5
@@ -269,9 +271,9 @@ objectives:
               run: |
                 node=node3 score="@score <= -1000000 or @score='-INFINITY'"
                 web="//primitive[@type='apache' or .//nvpair/@value='{{address}}']/ancestor-or-self::*/@id"
-                cibadmin --query --xpath "//rsc_location[(@rsc | .//resource_ref/@id) = $web]/descendant-or-self::*[$score]
-                    [@node='$node' or expression[@attribute='#uname' and @operation='eq']/@value='$node']" 2> /dev/null ||
-                    { echo "No location constraint gives the web server the score -INFINITY on $node."; exit 1; }
+                {{run pacemaker/find-in-cib.sh}} "//rsc_location[(@rsc | .//resource_ref/@id) = $web]/descendant-or-self::*[$score]
+                    [@node='$node' or expression[@attribute='#uname' and @operation='eq']/@value='$node']" \
+                    "No location constraint gives the web server the score -INFINITY on $node."
 incidents: []
 solution:
   pcs:

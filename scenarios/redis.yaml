@@ -15,6 +15,7 @@ packages:
 files:
   - { from: redis.conf, to: /etc/redis/redis.conf }
   - { from: sentinel.conf, to: /etc/redis/sentinel.conf }
+  - { from: redis-restart.conf, to: /etc/systemd/system/redis-server.service.d/restart.conf }
 setup:
   - { on: [r2, r3], run: "echo replicaof {{r1_ip}} 6379 >> /etc/redis/redis.conf" }
   - { on: nodes, run: chown redis /etc/redis/*; systemctl enable redis-server redis-sentinel }

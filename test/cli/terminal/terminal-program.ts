@@ -8,6 +8,10 @@ export interface TerminalOptions {
   readonly columns?: number;
 }
 
+/** Inquirer ends each paint by moving the cursor to the column of the input (ECMA-48, 8.3.9). */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: control sequences start with ESC.
+const promptEnd = /\u001b\[\d+G$/;
+
 function readLines(buffer: IBuffer, columns: number): string[] {
   const lines = Array.from(
     { length: buffer.length },
@@ -49,8 +53,10 @@ export class TerminalProgram {
       env: { ...baseEnv, ...env },
     });
     this.pty.onData((data) => {
-      this.raw += data;
-      this.emulator.write(data);
+      // The emulator parses later. `raw` must not run ahead of its screen.
+      this.emulator.write(data, () => {
+        this.raw += data;
+      });
     });
     this.exit = new Promise((resolve) => {
       this.pty.onExit(({ exitCode }) => {
@@ -141,13 +147,16 @@ export class TerminalProgram {
     );
   }
 
-  /** Waits until the prompt with that message is open at the end of the screen. */
+  /**
+   * Waits until the prompt with that message is open at the end of the screen, with its whole menu.
+   * A pseudo-terminal can deliver the lines of one write separately.
+   */
   async waitForPrompt(message: string): Promise<void> {
     await this.until(`the prompt "${message}"`, () => {
       const lines = this.lines();
       const promptLine = lines.findLastIndex((line) => line.startsWith('? '));
       return (
-        promptLine >= 0 &&
+        promptEnd.test(this.raw) &&
         (lines[promptLine] ?? '').startsWith(`? ${message}`) &&
         !lines.slice(promptLine).some((line) => /^[✓+] /.test(line))
       );

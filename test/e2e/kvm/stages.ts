@@ -200,7 +200,7 @@ async function followHost(host: EmulatedHost) {
   await runRequiredStep('without KVM, up says so before it creates the VMs', async () => {
     await root.run('apt-get install --yes qemu-utils');
     await root.run('[ ! -e /dev/kvm ] || mount --bind /dev/null /dev/kvm');
-    const matches = /KVM is not usable.*Creating node1/s;
+    const matches = /no working hardware acceleration.*Creating node1/s;
     await withoutKvm.halab(`up ${labOptions}`, { timeoutSeconds: 10 * MINUTE_SECONDS, matches });
   });
   await runRequiredStep('solve a task, save a checkpoint and write a file', async () => {

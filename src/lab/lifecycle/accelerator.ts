@@ -34,6 +34,7 @@ function reportChoice({ state: before }: Lab, { state }: Lab, emit: Emit): void 
   // The build of a lab image repeats the choice that was reported when the clone was requested.
   const isReported = !hasChanged && state.pendingClone !== undefined;
   if (state.accelerator !== 'tcg' || state.requestedAccelerator !== undefined || isReported) return;
-  const text = `halab found no working hardware acceleration, so the machines are emulated. Everything works, but several times slower. To see why, run: ${halabCommand(state.name, 'doctor')}`;
+  // The cause is on the host, and the lab may be a temporary one that the user never named.
+  const text = `halab found no working hardware acceleration, so the machines are emulated. Everything works, but several times slower. To see why, run: ${halabCommand(null, 'doctor')}`;
   emit({ type: 'note', code: 'accelerator', text });
 }

@@ -136,6 +136,13 @@ describe('in a complete lab', () => {
   });
 });
 
+it('names no lab in its advice about missing acceleration', async () => {
+  await host.up({ accelerator: 'tcg' });
+  expect(host.events).toContainEqual(
+    expect.objectContaining({ text: expect.stringMatching(/To see why, run: halab doctor$/) }),
+  );
+});
+
 it('chooses the accelerator again only while all VMs are off, and keeps the VMs', async () => {
   const start = async (accelerator: 'kvm' | 'tcg') => {
     host.events.length = 0;

@@ -32,7 +32,10 @@ import { takeScreenshot } from './screenshots.ts';
 
 // Learners sit shortened versions of the one-hour exam on real VMs.
 
-if (classroomExists()) throw new Error('This test would delete the classroom in your HALAB_HOME.');
+if (classroomExists())
+  throw new Error(
+    'This test would delete the classroom in your HALAB_HOME. If an interrupted test left it, run: halab classroom destroy',
+  );
 
 const course = 'classroom-exam';
 const courseDir = joinPath(getAddedCoursesDir(), course);

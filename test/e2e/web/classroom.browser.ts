@@ -13,6 +13,7 @@ import {
   readClassroomState,
 } from '../../../src/classroom/hub/state.ts';
 import { findFreePorts } from '../../../src/lab/ssh/ports.ts';
+import { findPendingRestore } from '../../../src/lab/state/lab.ts';
 import { startHubProcess } from '../../classroom/hub-process.ts';
 import { openBrowser } from './browser.ts';
 import {
@@ -37,7 +38,10 @@ import { getTerminalRows } from './terminal.ts';
 // a seat may time out while it builds its own: halab image build --incidents node-setup
 
 vi.setConfig({ testTimeout: 2 * STEP_TIMEOUT_MS, hookTimeout: 2 * STEP_TIMEOUT_MS });
-if (classroomExists()) throw new Error('This test would delete the classroom in your HALAB_HOME.');
+if (classroomExists())
+  throw new Error(
+    'This test would delete the classroom in your HALAB_HOME. If an interrupted test left it, run: halab classroom destroy',
+  );
 
 const browser = await openBrowser();
 const [port = 0] = await findFreePorts(1);
@@ -237,7 +241,7 @@ it('saves the seats on Ctrl-C, and leaves nothing behind when it is destroyed', 
   await endHub('SIGINT');
   expect([hub.exitCode, ...listProcesses(1), ...listProcesses(2)]).toEqual([0]);
   const lab = readFileSync(joinPath(getSeatDir(2), 'home/labs/default/lab.json'), 'utf8');
-  expect(JSON.parse(lab).pendingCheckpoint).toMatchObject({ name: 'suspended' });
+  expect(findPendingRestore(JSON.parse(lab))).toBe('suspended');
   await halab('classroom', 'destroy');
   for (const file of ['/etc/passwd', '/proc/mounts'])
     expect(readFileSync(file, 'utf8')).not.toContain(state.id);

@@ -164,6 +164,7 @@ const readTrackedFiles = (paths: readonly string[]): string[] =>
     .map((file) => readFileSync(join(packageRoot, file), 'utf8'));
 
 const runScript = (file: string, ...args: string[]): string[] => [process.execPath, file, ...args];
+const vitest = runScript('node_modules/vitest/vitest.mjs', 'run');
 
 /** Lists the tests that run only once. Each depends on the box, its own files and its lessons. */
 function listSingleRuns(): Run[] {
@@ -201,7 +202,9 @@ function listSingleRuns(): Run[] {
       runScript('scripts/chaos.ts', `--lab=${labName}`, '--seed=1', '--minutes=20', '--fencing'),
     ]),
     define('classroom', ['test/e2e/web/classroom*'], () => [
-      ['npm', 'run', 'e2e:desk', '--', '--project=vms', 'classroom'],
+      ['npm', 'run', 'build'],
+      // A SIGTERM to "npm run e2e:desk" would not reach Vitest.
+      [...vitest, '--config=test/e2e/web/vitest.config.ts', '--project=vms', 'classroom'],
     ]),
     define('minimal-host', ['test/e2e/host.ts', 'test/e2e/host'], () => [
       runScript('test/e2e/host.ts', 'minimal'),

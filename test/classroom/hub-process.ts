@@ -4,8 +4,11 @@ import { mainScript } from '../../src/util/paths.ts';
 
 /** Runs `halab classroom start` with real VMs, and returns once it has printed its links. */
 export async function startHubProcess(...options: (string | number)[]): Promise<ChildProcess> {
-  const args = [mainScript, 'classroom', 'start', ...options.map(String)];
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const command = [process.execPath, mainScript, 'classroom', 'start', ...options.map(String)];
+  // An interrupted Vitest runs no hooks, so the kernel tells the hub to stop its seats and exit.
+  const child = spawn('setpriv', ['--pdeathsig=TERM', ...command], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   for await (const line of createInterface({ input: child.stdout })) {
     if (!line.startsWith('Press Ctrl-C')) continue;
     child.stdout.resume();

@@ -13,18 +13,14 @@ import {
   getSeatLimits,
   readHostResources,
 } from '../../src/classroom/capacity.ts';
-import {
-  type ClassroomState,
-  classroomExists,
-  readClassroomState,
-} from '../../src/classroom/hub/state.ts';
+import { type ClassroomState, readClassroomState } from '../../src/classroom/hub/state.ts';
 import { getHubTlsOptions } from '../../src/classroom/seat/tls.ts';
 import { findFreePorts } from '../../src/lab/ssh/ports.ts';
 import { defaultTopology } from '../../src/lab/state/topology.ts';
 import { getHalabHome, mainScript } from '../../src/util/paths.ts';
 import { waitFor } from '../../src/util/wait.ts';
 import { HubClient } from '../../test/classroom/client.ts';
-import { startHubProcess } from '../../test/classroom/hub-process.ts';
+import { assertNoClassroom, startHubProcess } from '../../test/classroom/hub-process.ts';
 import { buildPrograms } from '../../test/support/build-programs.ts';
 import { TerminalClient } from '../../test/web/client.ts';
 import { type BenchOptions, measureAlternately, measureMs } from './measure.ts';
@@ -124,7 +120,7 @@ async function benchInMemory(
 }
 
 async function benchRealLabs(print: BenchOptions['print']): Promise<number> {
-  if (classroomExists()) throw new Error('This would delete the classroom in your HALAB_HOME.');
+  assertNoClassroom();
   const host = readHostResources(getHalabHome());
   const seats = Math.min(countFittingSeats(host, getSeatLimits(defaultTopology)), host.cpus);
   const [port = 0] = await findFreePorts(1);

@@ -1,6 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { classroomExists } from '../../src/classroom/hub/state.ts';
 import { mainScript } from '../../src/util/paths.ts';
+
+/** Throws if HALAB_HOME has a classroom, because the caller would delete it at its end. */
+export function assertNoClassroom(): void {
+  if (classroomExists())
+    throw new Error(
+      'This would delete the classroom in your HALAB_HOME. If an interrupted run left it, run: halab classroom destroy',
+    );
+}
 
 /** Runs `halab classroom start` with real VMs, and returns once it has printed its links. */
 export async function startHubProcess(...options: (string | number)[]): Promise<ChildProcess> {

@@ -53,7 +53,7 @@ export class TerminalProgram {
       env: { ...baseEnv, ...env },
     });
     this.pty.onData((data) => {
-      // The emulator parses later. `raw` must not run ahead of its screen.
+      // xterm parses asynchronously. Appending in its callback keeps `raw` and the screen in step.
       this.emulator.write(data, () => {
         this.raw += data;
       });

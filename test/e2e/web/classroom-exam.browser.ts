@@ -8,14 +8,13 @@ import { parseDocument } from 'yaml';
 import { chooseExam } from '../../../src/app/exams/exams.ts';
 import {
   type ClassroomState,
-  classroomExists,
   getLinks,
   readClassroomState,
 } from '../../../src/classroom/hub/state.ts';
 import { getAddedCoursesDir, getCourseDir } from '../../../src/course/model/courses.ts';
 import { listCriteria } from '../../../src/course/model/exam.ts';
 import { findFreePorts } from '../../../src/lab/ssh/ports.ts';
-import { startHubProcess } from '../../classroom/hub-process.ts';
+import { assertNoClassroom, startHubProcess } from '../../classroom/hub-process.ts';
 import { openBrowser } from './browser.ts';
 import {
   act,
@@ -32,10 +31,7 @@ import { takeScreenshot } from './screenshots.ts';
 
 // Learners sit shortened versions of the one-hour exam on real VMs.
 
-if (classroomExists())
-  throw new Error(
-    'This test would delete the classroom in your HALAB_HOME. If an interrupted test left it, run: halab classroom destroy',
-  );
+assertNoClassroom();
 
 const course = 'classroom-exam';
 const courseDir = joinPath(getAddedCoursesDir(), course);

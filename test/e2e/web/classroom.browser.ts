@@ -14,7 +14,7 @@ import {
 } from '../../../src/classroom/hub/state.ts';
 import { findFreePorts } from '../../../src/lab/ssh/ports.ts';
 import { findPendingRestore } from '../../../src/lab/state/lab.ts';
-import { startHubProcess } from '../../classroom/hub-process.ts';
+import { assertNoClassroom, startHubProcess } from '../../classroom/hub-process.ts';
 import { openBrowser } from './browser.ts';
 import {
   act,
@@ -38,10 +38,7 @@ import { getTerminalRows } from './terminal.ts';
 // a seat may time out while it builds its own: halab image build --incidents node-setup
 
 vi.setConfig({ testTimeout: 2 * STEP_TIMEOUT_MS, hookTimeout: 2 * STEP_TIMEOUT_MS });
-if (classroomExists())
-  throw new Error(
-    'This test would delete the classroom in your HALAB_HOME. If an interrupted test left it, run: halab classroom destroy',
-  );
+assertNoClassroom();
 
 const browser = await openBrowser();
 const [port = 0] = await findFreePorts(1);

@@ -46,21 +46,17 @@ export function getHalabHome(): string {
   if (process.env.HALAB_HOME) return resolve(process.env.HALAB_HOME);
   // If HOME is empty or relative, use the home directory from the user database.
   if (!isAbsolute(homedir())) return join(userInfo().homedir, '.local', 'share', 'halab');
-  return isUnusableDataHome(process.env.XDG_DATA_HOME)
+  return isSnapDataHome(process.env.XDG_DATA_HOME)
     ? join(homedir(), '.local', 'share', 'halab')
     : envPaths('halab', { suffix: '' }).data;
 }
 
 /**
- * Returns true if halab must ignore this value of $XDG_DATA_HOME. Relative paths are ignored, as
- * the XDG specification requires. Paths below `~/snap` are ignored too. A snap package such as VS
- * Code sets a new path after every update, so labs stored under the old path would seem to
- * disappear.
+ * Returns true if this value of $XDG_DATA_HOME is below `~/snap`. A snap package such as VS Code
+ * sets a new path after every update, so labs stored under the old path would seem to disappear.
  */
-const isUnusableDataHome = (dir: string | undefined): boolean =>
-  process.platform === 'linux' &&
-  Boolean(dir) &&
-  (!isAbsolute(dir ?? '') || (dir ?? '').startsWith(join(homedir(), 'snap', '/')));
+const isSnapDataHome = (dir = ''): boolean =>
+  process.platform === 'linux' && dir.startsWith(join(homedir(), 'snap', '/'));
 
 export const getLabsDir = (): string => join(getHalabHome(), 'labs');
 export const getImagesDir = (): string => join(getHalabHome(), 'images');

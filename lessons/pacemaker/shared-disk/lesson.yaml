@@ -207,12 +207,15 @@ tasks:
           # Periodic writeback could otherwise flush the note before the checks run.
           sysctl --values vm.dirty_writeback_centisecs > /run/halab-kept
           sysctl --quiet --write vm.dirty_writeback_centisecs=0
+          # So could background writeback, if this quiet disk has no share of the dirty threshold.
+          echo 10 > "/sys/class/bdi/$(mountpoint --fs-devno /srv/shared)/min_ratio"
           # ext4 flushes a file that is overwritten, but not a new one.
           rm /srv/shared/note
           echo "kept on the shared disk" > /srv/shared/note
         redo: |
           mountpoint --quiet /srv/shared || exit 0
           sysctl --quiet --write vm.dirty_writeback_centisecs="$(cat /run/halab-kept)"
+          echo 0 > "/sys/class/bdi/$(mountpoint --fs-devno /srv/shared)/min_ratio"
           sync
       - description: the file
         on: nodes

@@ -152,6 +152,16 @@ it('counts the boot after a power failure as start, not as fencing', () => {
   ).toBe('fencing 2.0 s, start 58.0 s');
 });
 
+it('names the wait for quorum as the cause only if no other line precedes it', () => {
+  const lines = {
+    50: 'pacemaker-controld[291]:  notice: Quorum acquired',
+    58: begin('start', 'vip'),
+    59: end('start', 'vip'),
+  };
+  expect(explain(lines)?.causes.start).toMatch(/until the cluster had quorum/);
+  expect(explain({ 10: lost, ...lines })?.causes.start).toBe('vip on node2 took 1.0 s');
+});
+
 it('ignores the recovery of a fence device', () => {
   expect(
     explain({

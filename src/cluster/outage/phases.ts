@@ -13,7 +13,9 @@ export interface OutageExplanation {
   readonly lines: readonly LogLine[];
 }
 
-interface LogEvent extends LogLine, Pick<LogRule, 'phase' | 'begins' | 'dropsPeer'> {
+interface LogEvent
+  extends LogLine,
+    Pick<LogRule, 'phase' | 'begins' | 'dropsPeer' | 'causeIfFirst'> {
   readonly subject: string | undefined;
   /** The node on which the action ran. Another node may have logged it. */
   readonly actor: string;
@@ -162,6 +164,8 @@ function describeCause(
     return seconds > NORMAL_CLIENT_SECONDS
       ? 'possibly TCP retries, an open session, a stale ARP entry or a grace period'
       : '';
+  const [first] = events;
+  if (first?.phase === phase && first.causeIfFirst) return first.causeIfFirst;
   const own = events.filter((event) => event.phase === phase);
   const texts = [...new Set(own.flatMap(({ settings }) => settings))];
   if (phase === 'detection') return texts.join(', ');

@@ -18,6 +18,8 @@ export interface LogRule {
   readonly settings?: string;
   /** True if the line reports the removal of a dead peer, which can end an outage by itself. */
   readonly dropsPeer?: true;
+  /** The cause of the phase if this is the first line of an outage. */
+  readonly causeIfFirst?: string;
 }
 
 const detect = (pattern: RegExp, settings: string): LogRule => ({
@@ -48,7 +50,12 @@ const pacemakerRules: LogRule[] = [
   ),
   detect(/Setting pingd\[.*: [1-9]\d* -> 0/, 'ping'),
   // After a power failure, the boot of the nodes must not count as fencing.
-  { pattern: /Quorum acquired/, phase: 'start', begins: true },
+  {
+    pattern: /Quorum acquired/,
+    phase: 'start',
+    begins: true,
+    causeIfFirst: 'includes all the time until the cluster had quorum, such as a boot',
+  },
   {
     pattern: /Requesting fencing \(\w+\) (targeting|of) node (?<subject>\S+)/,
     phase: 'fencing',

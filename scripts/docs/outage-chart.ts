@@ -52,7 +52,7 @@ export function drawTimeline(
     const y = top + index * ROW_HEIGHT_PX + (ROW_HEIGHT_PX - BAR_HEIGHT_PX) / 2;
     const textY = y + 13;
     if ('heading' in row) {
-      canvas.addText(row.heading, left, textY, 'title');
+      canvas.addText(row.heading, MARGIN_PX, textY, 'title');
       continue;
     }
     canvas.addText(row.name, left - 10, textY, 'end');

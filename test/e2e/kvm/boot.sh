@@ -23,9 +23,14 @@ ControlPersist yes
 END
 
 # The mitigations for speculative execution slow down an emulated CPU, and protect nothing on it.
+kernel_options='root=/dev/vda rw console=ttyS0 mitigations=off'
+# With a one-shot timer, the kernel has slept for 87 s without a timer interrupt while its VMs
+# waited. A periodic timer fires again by itself.
+kernel_options+=' nohz=off highres=off'
+
 qemu-system-x86_64 -daemonize -pidfile "$dir/qemu.pid" -nodefaults -display none \
   -accel tcg,thread=single -cpu qemu64,+svm,+npt -smp 1 -m 6144 \
-  -kernel /vmlinuz -initrd /initrd.img -append 'root=/dev/vda rw console=ttyS0 mitigations=off' \
+  -kernel /vmlinuz -initrd /initrd.img -append "$kernel_options" \
   -serial "file:$dir/console.log" \
   -drive "file=$dir/disk.img,format=raw,if=virtio,cache=unsafe" \
   -netdev "user,id=net,restrict=on,hostfwd=tcp:127.0.0.1:$ssh_port-:22" \

@@ -34,8 +34,7 @@ import { getTerminalRows } from './terminal.ts';
 
 // An instructor and three learners use a classroom with real VMs. It must run as root, so that each
 // seat has an account of its own. At most two labs run at a time. Each test continues where the
-// previous one has stopped. Set WEB_SCREENSHOT_DIR to save screenshots. Build the images first, or
-// a seat may time out while it builds its own: halab image build --incidents node-setup
+// previous one has stopped. Set WEB_SCREENSHOT_DIR to save screenshots.
 
 vi.setConfig({ testTimeout: 2 * STEP_TIMEOUT_MS, hookTimeout: 2 * STEP_TIMEOUT_MS });
 assertNoClassroom();
@@ -68,6 +67,8 @@ const listProcesses = (seat: number): string[] =>
     .filter((line) => line.startsWith(`${getAccount(seat)} `) && !line.includes(' Z '));
 
 beforeAll(async () => {
+  // A seat that has to build its own image may time out.
+  await halab('image', 'build', '--incidents', 'node-setup');
   await startHub(1);
   state = readClassroomState() as ClassroomState;
   board = await openPage(browser, getLinks(state).instructor);

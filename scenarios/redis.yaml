@@ -38,3 +38,9 @@ healthy: |
   [[ $(redis-cli -p 26379 info sentinel) == *sentinel_tilt:0*status=ok*slaves=2,sentinels=3* ]]
 holdSeconds: 15
 expect: { maxOutageSeconds: 40, maxOverlapSeconds: 10 }
+limits:
+  - trials: [power-failure-stale-standby, power-failure-stale-last-standby]
+    findings: [lost-writes]
+    reason: >-
+      A replica that restarts from an append-only file forgets its replication offset, so Sentinel
+      may promote the one that lags.
